@@ -27,6 +27,11 @@ def names_by_id() -> dict[str, str]:
     return {"1": "Ada Roy", "2": "Bo Duc", "3": "Cy Lam", "4": "Di Li", "5": "Ed Oh", "6": "Flo Ng"}
 
 
+def language_of(member: str) -> str | None:
+    """Return the language that a member has chosen, if any."""
+    return {"6": "fr"}.get(member)
+
+
 def mail(member: str, text: str) -> None:
     """Write to a member. Skip one who has left or has no address, and raise only if no mail can be sent."""
     print(f"To {member}: {text}", flush=True)

@@ -48,6 +48,7 @@ with TemporaryDirectory(ignore_cleanup_errors=True) as folder:
 
     votes.tick()  # which also has the trustees' links printed
     print(f"Election id: {council.election_id}")
+    print(f"Ada Roy runs the votes at {site}/votes/_organiser/")
     print(f"Vote within {given.minutes} minutes at {council.url}", flush=True)
 
     threading.Thread(target=votes.run, daemon=True).start()

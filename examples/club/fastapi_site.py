@@ -29,6 +29,10 @@ def member_of(request: Request) -> str | None:
     return member if hmac.compare_digest(cookie.encode(), signed(member).encode()) else None
 
 
+def is_staff(request: Request, _name: str) -> bool:
+    return member_of(request) == club.SECRETARY
+
+
 @app.get("/")
 def home(request: Request) -> HTMLResponse:
     return HTMLResponse(pages.home(member_of(request)))
@@ -50,4 +54,4 @@ async def login(request: Request) -> RedirectResponse:
 
 
 # The votes
-app.mount("/votes", votes.asgi(authenticate=member_of))
+app.mount("/votes", votes.asgi(authenticate=member_of, may_organise=is_staff))

@@ -26,6 +26,7 @@ def login() -> ResponseReturnValue:
     if request.form["member"] not in club.names_by_id():
         abort(403)
     session["member"] = request.form["member"]
+    session["is_staff"] = session["member"] == club.SECRETARY
     return redirect(pages.after_login(request.args.get("next")))
 
 
@@ -35,4 +36,9 @@ def voter_of(environ: WSGIEnvironment) -> str:
         return str(session.get("member") or "")
 
 
-app.wsgi_app = votes.wsgi(app.wsgi_app, authenticate=voter_of)  # type: ignore[assignment]
+def is_staff(environ: WSGIEnvironment, _name: str) -> bool:
+    with app.request_context(environ):
+        return session.get("is_staff") is True
+
+
+app.wsgi_app = votes.wsgi(app.wsgi_app, authenticate=voter_of, may_organise=is_staff)  # type: ignore[assignment]

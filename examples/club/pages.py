@@ -19,6 +19,8 @@ def home(member: str | None) -> str:
         vote = votes[name]
         note = ": please vote" if member and vote.state_of(member) == "can-vote" else ""
         items += f'<li><a href="{escape(vote.url)}">{escape(vote.title)}</a>{note}</li>'
+    if member == club.SECRETARY:
+        items += '<li><a href="/votes/_organiser/">Run the votes</a></li>'
     return _page(escape(club.NAME), f'<ul>{items}</ul><p><a href="/login">Sign in as another member</a></p>')
 
 

@@ -7,7 +7,7 @@ import club
 
 from evote import Draft, KeyPolicy
 from evote.manifest import Contest, QuestionContest, real_draft
-from evote.web import Elections, Notification
+from evote.web import Elections, Look, Notification
 
 
 def notify(notification: Notification) -> None:
@@ -29,8 +29,10 @@ votes: Elections = Elections(
     sign_in="/login?next={next}",
     site_name=club.NAME,
     logo="/static/logo.svg",
+    look=Look(background="#f6f1e7", header="#1c2b24", font="Georgia", header_links=[("Club", "/")]),
     zone=club.ZONE,
     notify=notify,
+    language_of=club.language_of,
     # Only for a folder:
     databases=club.DATABASES,
     backup_to=club.BACKUP_TO,

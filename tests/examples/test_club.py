@@ -13,6 +13,7 @@ from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 from unittest.mock import patch
+from zoneinfo import ZoneInfo
 
 import django.test
 import pytest
@@ -124,16 +125,25 @@ def test_setting_that_needs_a_folder_is_refused_on_an_address(tmp_path) -> None:
 
 
 @pytest.mark.parametrize("framework", ["django"])
-def test_form_shows_each_error_beside_its_field_and_then_creates_the_vote(voting, sandbox, client) -> None:
-    day = timedelta(days=1)
+def test_admin_shows_each_error_beside_its_field_and_creates_and_corrects_a_vote(
+    voting, sandbox, client
+) -> None:
+    day, add = timedelta(days=1), "/admin/club_votes/vote/add/"
     good = {"name": "agm", "title": "<b>Board</b>", "candidates": "Ann\r\n\r\nBen", "seats": 1}
     good |= {"opens": sandbox.now + day, "closes": sandbox.now + 2 * day}
 
+    def save(address: str, **changes: object):
+        fields = good | changes
+        for name in ("opens", "closes"):
+            local = fields.pop(name).astimezone(ZoneInfo(voting.club.ZONE))
+            fields |= {f"{name}_0": local.date(), f"{name}_1": local.time()}
+        return submit(client, address, **fields)
+
     def faulty_fields(**changes: object) -> list[str]:
-        return re.findall(r'id="id_(\w+)_error"', submit(client, "/new", **good | changes).text)
+        return re.findall(r'id="id_(\w+)_error"', save(add, **changes).text)
 
     sign_in(client, "2")
-    assert client.get("/new").status_code == 403
+    assert client.get(add).status_code == 302
     sign_in(client, "1")
     mistakes = [
         ("name", {"name": "AGM"}),
@@ -146,12 +156,33 @@ def test_form_shows_each_error_beside_its_field_and_then_creates_the_vote(voting
     assert [faulty_fields(**changes) for _, changes in mistakes] == [[field] for field, _ in mistakes]
     assert list(voting.votes) == []
 
-    assert submit(client, "/new", **good).status_code == 302
+    assert save(add).status_code == 302
     assert faulty_fields() == ["name"]
+    assert save("/admin/club_votes/vote/agm/change/", candidates="Anne\nBen").status_code == 302
+    assert "Anne" in voting.votes["agm"].draft.to_bytes().decode()
+    assert 'href="/votes/_organiser/agm/"' in client.get("/admin/club_votes/vote/agm/change/").text
     assert "&lt;b&gt;Board" in client.get("/").text
     voting.club.names_by_id = lambda: {"7": "A later member"}
     sign_in(client, "7")
     assert "You are not on the roll." in client.get("/").text
+
+
+@pytest.mark.parametrize("framework", FRAMEWORKS)
+def test_only_the_secretary_invites_and_each_member_reads_their_language(
+    voting, sandbox, client, capsys
+) -> None:
+    open_vote(voting, sandbox)
+    address = "/votes/_organiser/agm/invitation/"
+    assert client.get(address).status_code == 403
+    sign_in(client, "2")
+    assert client.get(address).status_code == 403
+    sign_in(client, "1")
+    capsys.readouterr()
+    assert submit(client, address).status_code == 303
+    voting.votes.tick()
+    mails = dict(re.findall(r"(?s)To (\d): (.*?)(?=\nTo |$)", capsys.readouterr().out))
+    assert [member for member in sorted(mails) if "élection" in mails[member]] == ["6"]
+    assert len(mails) == 6
 
 
 @pytest.mark.parametrize("place", ["address", "folder"])

@@ -275,7 +275,7 @@ def test_missed_quorum_leads_to_a_second_round(reader: Reader) -> None:
 
 
 @pytest.mark.sample("server")
-def test_lists_and_proxies_and_a_vote_from_the_form(reader: Reader) -> None:
+def test_lists_and_proxies(reader: Reader) -> None:
     reader.votes.delete("agm")
     council = Contest.of_lists("Council", {"Blue": ["Ann", "Ben"], "Green": ["Cat", "Dan"]}, seats=2)
     reader.create("council", council, prepare=lambda vote: vote.allow_proxies(2)).add_proxy(4, 1)
@@ -286,9 +286,3 @@ def test_lists_and_proxies_and_a_vote_from_the_form(reader: Reader) -> None:
     reader.votes["council"].revoke_proxy(4)
     reader.wait()
     reader.expect(*[("proxy-revoked", member) for _, member in proxies])
-
-    hours = {"opens": HOURS[0] + timedelta(days=1), "closes": HOURS[1]}
-    form = {"name": "board", "title": "Board", "candidates": "Ann\nBen", "seats": 1, **hours}
-    assert reader.browser("1").post("/new", form).status_code == 302
-    reader.votes.tick()
-    reader.try_links("board", reader.expect(trustees=["link", "join"]))

@@ -93,7 +93,8 @@ def cast(client, name: str, election_id: str, contest: str, choice: Choice) -> N
 def test_guide_quotes_the_examples_mounts() -> None:
     for name in ("flask", "fastapi"):
         assert (CLUB / f"{name}_site.py").read_text().partition("# The votes\n")[2] in blocks(GUIDE)
-    assert len(blocks(GUIDE)) == 13  # a new block needs a test
+    assert (CLUB / "club_votes/admin.py").read_text().partition('"""\n\n')[2] == block(GUIDE, "ModelAdmin")
+    assert len(blocks(GUIDE)) == 14  # a new block needs a test
 
 
 def test_guide_and_example_need_nothing_below_a_vote() -> None:
@@ -332,6 +333,7 @@ def test_guide_and_example_have_no_type_error(checker: str, tmp_path: Path) -> N
     site = shutil.copytree(CLUB, tmp_path / "club")
     program, *others = blocks(GUIDE)
     (site / "guides_voting.py").write_text(program)
+    others.remove(block(GUIDE, "ModelAdmin"))
     session = [one for one in others if "authenticate=" not in one or "django" in one]
     (site / "guide.py").write_text("\n".join(["from django_site import urlpatterns", *session]))
     if checker == "mypy":

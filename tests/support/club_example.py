@@ -14,7 +14,9 @@ from pathlib import Path
 from types import ModuleType
 from unittest.mock import patch
 
-from django.conf import global_settings
+from django.apps import apps
+from django.conf import global_settings, settings
+from django.db import connection
 from django.test import override_settings
 
 from support.django_in_process import configured, site_environment
@@ -69,16 +71,37 @@ def close_boxes(voting: ModuleType) -> None:
 
 @contextmanager
 def club_in_django(folder: Path) -> Iterator[None]:
-    """Use the club's settings. Django is set up once in a process, so its tables are the voting site's."""
+    """Use the club's settings. Django is set up once in a process, so its tables are the voting site's, and two more."""
     own = import_module("django_settings")
-    names = ("ROOT_URLCONF", "MIDDLEWARE", "TEMPLATES", "LOGIN_URL", "TIME_ZONE")
-    with (
-        configured(site_environment(folder)),
-        override_settings(
-            **{name: getattr(own, name) for name in names},
-            ALLOWED_HOSTS=["*"],
-            SECURE_SSL_REDIRECT=False,
-            FORM_RENDERER=global_settings.FORM_RENDERER,
-        ),
-    ):
+    names = (
+        "ROOT_URLCONF",
+        "MIDDLEWARE",
+        "TEMPLATES",
+        "LOGIN_URL",
+        "TIME_ZONE",
+        "STATIC_URL",
+        "STATICFILES_DIRS",
+    )
+    with configured(site_environment(folder)), ExitStack() as stack:
+        stack.callback(_forget_application)
+        stack.enter_context(
+            override_settings(
+                **{name: getattr(own, name) for name in names},
+                INSTALLED_APPS=[*dict.fromkeys([*settings.INSTALLED_APPS, *own.INSTALLED_APPS])],
+                ALLOWED_HOSTS=["*"],
+                SECURE_SSL_REDIRECT=False,
+                FORM_RENDERER=global_settings.FORM_RENDERER,
+            )
+        )
+        with connection.schema_editor() as editor:
+            for model in (apps.get_model("admin.LogEntry"), apps.get_model("club_votes.Vote")):
+                editor.create_model(model)
         yield
+
+
+def _forget_application() -> None:
+    """The next test imports it anew, with another `voting`."""
+    for model in apps.all_models.pop("club_votes", {}).values():
+        sys.modules["django.contrib.admin.sites"].site._wrapped._registry.pop(model, None)
+    for module in [name for name in sys.modules if name.partition(".")[0] == "club_votes"]:
+        del sys.modules[module]

@@ -8,10 +8,9 @@ from pathlib import Path
 import httpx
 import pytest
 
-from evote import ParameterError
 from evote.web.elections.organiser.forms import FORMS
 from support.asgi import AsgiTransport
-from support.embedded import ORIGIN, Host, host_site
+from support.embedded import ORIGIN, host_site, hosting
 from support.embedded_database import SERVER_HELD, DatabaseHost, dump
 from support.gaps import as_if_real  # noqa: F401 - a fixture
 from support.hosted import OPENS, hosted_draft
@@ -77,10 +76,10 @@ def test_pages_do_not_exist_without_the_function(tmp_path) -> None:
     assert [host.browser("staff").get(ROOT + path).status_code for path in ("", "agm/")] == [404, 404]
 
 
-def test_folder_refuses_the_function(tmp_path) -> None:
-    with pytest.raises(ParameterError) as refusal:
-        Host(tmp_path, may_organise=may_organise)
-    assert refusal.value.argument == "may_organise"
+def test_folder_says_that_it_has_no_such_pages(tmp_path) -> None:
+    with hosting(tmp_path, may_organise=may_organise) as host:
+        host.create()
+        assert "are for votes in a database" in host.browser("staff").get(ROOT).text
 
 
 def test_host_is_asked_only_about_votes_that_exist(host) -> None:

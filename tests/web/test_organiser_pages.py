@@ -62,8 +62,8 @@ def test_staff_take_a_vote_from_a_tie_to_its_closed_file(host, tmp_path) -> None
     assert "a different number, from 1 to 2" in text_of(host.submit("lots/council/", **lots))
     host.decide("lots/council/", **lots | {"place-renewal": "1"})
     host.votes.tick()
-    assert [one["id"] for one in vote.export_results()["contests"][0]["lists"] if one["elected"]] == [
-        "renewal"
+    assert [one["name"] for one in vote.export_results()["contests"][0]["lists"] if one["elected"]] == [
+        "Renewal"
     ]
 
     minutes = page_of(host.staff.get(f"{ROOT}agm/")).select_one("a[href*='/minutes-']")["href"]

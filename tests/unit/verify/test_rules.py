@@ -16,7 +16,7 @@ from evote.verify.specification_rule_lookup import RULES_OF_THE_SITE, passages, 
 
 SOURCES = Path(__file__).parents[3] / "src" / "evote"
 LAST_OF_FAMILY = {
-    "ACT": 12, "AMD": 5, "ANS": 8, "ARC": 6, "ATT": 12, "BAK": 43, "BAL": 4, "BBD": 35, "BOX": 24, "BRD": 18,
+    "ACT": 12, "AMD": 5, "ANS": 8, "ARC": 6, "ATT": 12, "BAK": 43, "BAL": 4, "BBD": 36, "BOX": 24, "BRD": 18,
     "CAN": 5, "CHK": 8, "CKP": 5, "DEC": 5, "DKG": 9, "DOC": 12, "DRL": 5, "ELG": 12, "ENC": 6, "END": 2,
     "EVT": 3, "EXC": 5, "FS": 4, "GAP": 3, "KEY": 16, "LNG": 7, "LOT": 9, "MAN": 30, "MIN": 2, "MOD": 8, "OPN": 4,
     "PAP": 7, "PAR": 4, "PRX": 4, "QST": 16, "RCV": 4, "REC": 9, "REF": 9, "RES": 5, "RMT": 28, "RNK": 9,

@@ -408,13 +408,7 @@ class Elections:
         return adapters.django_urls(self._route, self._votes.settings.path, authenticate, organisers)
 
     def _organisers(self, may_organise: Callable[[Any, str], object] | None) -> Organisers | None:
-        if may_organise is None:
-            return None
-        if not isinstance(self._votes, DatabaseVotes):
-            raise ParameterError(
-                "The organiser's pages are for votes in a database.", argument="may_organise"
-            )
-        return Organisers(may_organise, lambda: self._votes)
+        return Organisers(may_organise, lambda: self._votes) if may_organise else None
 
     # The scheduler
 

@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Final, NamedTuple, cast
+from typing import Final, NamedTuple
 
 from anyio import CapacityLimiter
 from anyio.to_thread import run_sync
@@ -34,9 +34,6 @@ from evote.web.elections.visit import PAGE_HEADERS, Visit
 from evote.web.elections.votes import OVERDUE_SECONDS, Votes
 from evote.web.errors import AnotherOrigin, NotFound, Unavailable, error_response
 from evote.web.route_dependencies import is_from_another_origin
-
-if TYPE_CHECKING:
-    from evote.web.elections.database.votes import DatabaseVotes
 
 _THREADS: Final = 16
 _BODY_SECONDS: Final = 10.0
@@ -105,7 +102,7 @@ class Router:
             # The host's CORS middleware may have told the browser that this origin is welcome.
             app = ResponseGuard(error_response(AnotherOrigin()))
         elif GRANTED in scope:
-            serve = partial(self._serve, partial(organiser_page, cast("DatabaseVotes", self._votes)))
+            serve = partial(self._serve, partial(organiser_page, self._votes))
             app = ResponseGuard(BodyLimits(serve, _BODY_SECONDS, _FORM_BYTES, _FORM_BYTES))
         elif is_name(name) and (not slash or page == "trustee"):
             query = scope["query_string"].decode("latin-1")

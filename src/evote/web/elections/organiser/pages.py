@@ -29,6 +29,7 @@ from evote.web.elections.organiser.access import FOLDER, GRANTED
 from evote.web.elections.organiser.contexts import list_row, overview_context
 from evote.web.elections.organiser.forms import BUTTONS, FORMS, Download, Form, Typed, verify_filled
 from evote.web.elections.visit import CSRF_FIELD, PAGE_HEADERS, Visit
+from evote.web.elections.votes import Votes
 from evote.web.file_response import OpenFileResponse
 
 _PATH: Final = re.compile(rf"/{FOLDER}/(?:([\w-]+)/(?:([a-z-]+)/(?:([\w.-]+)/)?)?)?")
@@ -57,7 +58,7 @@ def _say(text: Phrase | str) -> str:
     return translated(text) if isinstance(text, Phrase) else text
 
 
-def organiser_page(votes: DatabaseVotes, request: Request, body: bytes) -> Response:
+def organiser_page(votes: Votes, request: Request, body: bytes) -> Response:
     """Answer a request whose scope says which votes it may organise."""
     visit = _Visit(votes.settings, request, "", body)
     with using_locale(visit.locale), using_zone(votes.settings.zone.key):
@@ -68,7 +69,7 @@ def organiser_page(votes: DatabaseVotes, request: Request, body: bytes) -> Respo
             return _unavailable(visit)
 
 
-def _route(votes: DatabaseVotes, visit: _Visit) -> Response:
+def _route(votes: Votes, visit: _Visit) -> Response:
     path, method, names = visit.request.scope["path"], visit.request.method, visit.request.scope[GRANTED]
     if not (match := _PATH.fullmatch(path)):
         is_cut = _PATH.fullmatch(f"{path}/")
@@ -78,6 +79,9 @@ def _route(votes: DatabaseVotes, visit: _Visit) -> Response:
         return _unavailable(visit)
     if not names:
         return _refusal(visit, path)
+    if not isinstance(votes, DatabaseVotes):
+        text = Phrase("The organiser's pages are for votes in a database.")
+        return visit.screen("message", _ALL_VOTES, {"text": _say(text)}, 404)
     methods = ("GET", "HEAD", "POST") if action else ("GET", "HEAD")
     if method not in methods:
         return PlainTextResponse("Method Not Allowed", 405, PAGE_HEADERS | {"Allow": ", ".join(methods)})
