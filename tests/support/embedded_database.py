@@ -40,7 +40,9 @@ class DatabaseHost(Host):
         return other
 
     def create(self, name: str = "agm", draft=None, members: dict = MEMBERS, **options: Any) -> Vote:
-        return self.votes.create(name, draft or hosted_draft(SERVER_HELD), voters=members, **options)
+        vote = self.votes.create(name, draft or hosted_draft(SERVER_HELD), voters=members, **options)
+        self.votes._votes.note_served()  # as the first visit would
+        return vote
 
     def stage(self, name: str = "agm"):
         return self.votes._votes.stage(name)

@@ -241,7 +241,7 @@ def test_deleted_vote_frees_its_name_for_every_server(host) -> None:
         former.status()
     with pytest.raises(KeyError):
         host.votes.delete("agm")
-    assert {row["part"] for row in dump(host.address)} <= {"keys", "clock"}
+    assert {row["part"] for row in dump(host.address)} <= {"keys", "clock", "served"}
     host.open(draft=hosted_draft(KeyPolicy.server_held("The club")))
     assert other.votes["agm"].election_id != former_id
 

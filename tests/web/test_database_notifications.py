@@ -187,7 +187,7 @@ def test_callback_may_delete_its_vote(host) -> None:
     host.clock.now = GRACE_ENDS + 1
     other = host.another(on_change=lambda name, status: status.stage == "ended" and other.votes.delete(name))
     other.votes.tick()
-    assert {row["part"] for row in dump(host.address)} <= {"keys", "clock"}
+    assert {row["part"] for row in dump(host.address)} <= {"keys", "clock", "served"}
 
 
 def test_worker_follows_a_database_that_is_put_back_to_the_preparation(host) -> None:

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from evote.web.elections.database.mailings import Mailing
     from evote.web.elections.look import Look
     from evote.web.elections.lots import Tie
+    from evote.web.elections.review import FieldMessage, Review
     from evote.web.elections.vote import Vote
     from evote.web.elections.voter_state import VoterState
     from evote.web.errors import AnotherVoter, BureauOnly, NotSignedIn, RequestRefused
@@ -36,12 +37,14 @@ __all__ = [
     "AnotherVoter",
     "BureauOnly",
     "Elections",
+    "FieldMessage",
     "Hook",
     "Look",
     "Mailing",
     "NotSignedIn",
     "Notification",
     "RequestRefused",
+    "Review",
     "Tie",
     "Vote",
     "VoterState",
@@ -62,6 +65,7 @@ _HOMES = {
     "evote.web.elections.database.mailings": ["Mailing"],
     "evote.web.elections.look": ["Look"],
     "evote.web.elections.lots": ["Tie"],
+    "evote.web.elections.review": ["FieldMessage", "Review"],
     "evote.web.elections.vote": ["Vote"],
     "evote.web.elections.voter_state": ["VoterState"],
     "evote.web.errors": ["AnotherVoter", "BureauOnly", "NotSignedIn", "RequestRefused"],

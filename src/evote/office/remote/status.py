@@ -92,7 +92,7 @@ class Alert:
             `halted`, `cancel-only` or `read-only`, or a `restored-draft`. The scheduler of `Elections` or of the site
             adds the kinds of problem that its jobs find. An amendment that has `lapsed` is an alert for one day.
             During a `gap`, nothing is published or counted until `Exchange.continue_vote` is called. A `copy` is a
-            vote that belongs to a site at another url.
+            vote that belongs to a site at another url. A `near-miss` counts visitors whose ids are almost on the roll.
             Of the scheduler's kinds, `damaged` (ballots were lost or altered), `replaced` (the vote was restored
             elsewhere), `pooler`, `unavailable` and `disk` keep voters from voting, and `record` withholds the result.
             The others, such as `backup`, `spare`, `disk-low`, `postgresql` and `pdf`, explain themselves in `text`.

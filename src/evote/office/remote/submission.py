@@ -8,6 +8,7 @@ Spec: RMT-15, RMT-18, RMT-22
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Final
 
 from evote._core.manifest.draft import Draft
@@ -16,7 +17,7 @@ from evote._core.protocol.gap_answers import unanswered_gap_error
 from evote._core.protocol.manifest_and_seal_building import verify_sealable_with
 from evote._core.record import paths
 from evote._core.record.roll import Roll
-from evote.errors import REFUSALS, StateError
+from evote.errors import REFUSALS, EvoteError, StateError
 from evote.languages import translate
 from evote.notices import notice, unlogged_notice
 from evote.office.box.store_consistency import verify_unchanged_since_sealing
@@ -27,7 +28,7 @@ from evote.office.remote.share_code import missing_key_error
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.stored_state import Difference, set_state
 from evote.office.remote.used_keys import UsedKeys
-from evote.office.review.checklist import KEY_CHECKS, check_and_review
+from evote.office.review.checklist import KEY_CHECKS, CheckList, check_and_review
 from evote.office.review.checks import ReviewFinding
 from evote.office.setup.election_folder_creation import roll_commitments
 from evote.phrases import Phrase
@@ -117,12 +118,19 @@ def verify_with_roll(office: Office[Location], snapshot: Snapshot, roll: Roll) -
 
 def verify_set_up(office: Office[Location], draft: Draft) -> list[ReviewFinding]:
     """Raise the first failure of the check list that does not concern the key; return the review's findings."""
-    verify_key_holder(draft)
     checks, findings = check_and_review(office.folder, office.clock)
-    for item in checks:
-        if item.failure and item.name not in KEY_CHECKS:
-            raise item.failure
+    for failure in set_up_failures(draft, checks):
+        raise failure
     return findings
+
+
+def set_up_failures(draft: Draft, checks: CheckList) -> Iterator[EvoteError]:
+    """Yield every reason to refuse a submission."""
+    try:
+        verify_key_holder(draft)
+    except REFUSALS as error:
+        yield error
+    yield from (item.failure for item in checks if item.failure and item.name not in KEY_CHECKS)
 
 
 def withdraw_submission(office: Office[Location], snapshot: Snapshot) -> None:

@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 from threading import Semaphore
-from typing import Final, LiteralString
+from typing import Final, Literal, LiteralString
 
 import sqlalchemy as sa
 
@@ -30,6 +30,8 @@ from evote.storage.folder import create_file
 IDLE_SECONDS: Final = 10
 LOCK_SECONDS: Final = 20
 SILENT_SECONDS: Final = 30
+Creation = bool | Literal["later"]
+"""Whether a missing file of SQLite is made. With `later`, it is neither made nor missed until it is used."""
 
 
 class Pool:
@@ -65,7 +67,7 @@ class Pool:
 _POOLS: Final[weakref.WeakValueDictionary[sa.URL, Pool]] = weakref.WeakValueDictionary()
 
 
-def find_pool(address: str, *, create: bool) -> Pool:
+def find_pool(address: str, *, create: Creation) -> Pool:
     """Return the pool of an address, without connecting. Only with `create` is a missing file of SQLite made."""
     try:
         url = _parse(address)
@@ -122,7 +124,7 @@ def _verify_names_file(url: sa.URL) -> None:
         raise _refusal("SQLite needs a file, and no options, as in sqlite:////srv/votes.db.")
 
 
-def _find_file(url: sa.URL, *, create: bool) -> Path:
+def _find_file(url: sa.URL, *, create: Creation) -> Path:
     _verify_names_file(url)
     path = Path(url.database or "").absolute()  # the program may change its working directory
     try:
@@ -131,9 +133,9 @@ def _find_file(url: sa.URL, *, create: bool) -> Path:
                 "{name} is a folder. SQLite needs a file, as in sqlite:////srv/votes.db.",
                 name=printable(path),
             )
-        if create and not is_file(path):
+        if create is True and not is_file(path):
             create_file(path, b"", mode=0o600)
-        has_file = is_file(path)
+        has_file = is_file(path) or (create == "later" and is_folder(path.parent))
     except OSError as error:
         raise storage_error(error, "{name}: {reason}.", name=printable(path), check="BBD-11") from None
     if not has_file:

@@ -22,7 +22,7 @@ from evote.phrases import printable
 from evote.storage.database import mariadb, postgresql, sqlite
 from evote.storage.database.engine import shortage_error
 from evote.storage.postgresql_failover import SET_UP_ERRORS
-from evote.storage.sql_board.address import IDLE_SECONDS, LOCK_SECONDS, find_pool
+from evote.storage.sql_board.address import IDLE_SECONDS, LOCK_SECONDS, Creation, find_pool
 
 log = logging.getLogger("evote.board")
 TABLE: Final = "evote_board"
@@ -49,7 +49,7 @@ _IDENTITY: Final = {
 class Database:
     """The `Transactions` of an `SqlBoard`. Threads and forked processes can share it."""
 
-    def __init__(self, address: str, *, create: bool) -> None:
+    def __init__(self, address: str, *, create: Creation) -> None:
         self._pool = find_pool(address, create=create)
         self._engine = self._pool.engine
         self._thread = local()

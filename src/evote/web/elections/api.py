@@ -29,11 +29,13 @@ from evote.web._hosting.screens.theme_colour_contrast import DEFAULT
 from evote.web._hosting.trial_hosts import is_localhost
 from evote.web.elections import adapters
 from evote.web.elections.callbacks import synchronous, verify_callback
+from evote.web.elections.database.rehearsal import review_creation
 from evote.web.elections.database.votes import DatabaseVotes
 from evote.web.elections.database_urls import checked_databases
 from evote.web.elections.folder_votes import FolderVotes
 from evote.web.elections.look import Look, Theme
 from evote.web.elections.organiser.access import Organisers
+from evote.web.elections.review import Review
 from evote.web.elections.router import Router
 from evote.web.elections.settings import Settings, checked_folder
 from evote.web.elections.setup.arguments import (
@@ -52,7 +54,7 @@ from evote.web.elections.site_settings import (
     verify_backups_argument,
 )
 from evote.web.elections.vote import Vote
-from evote.web.elections.votes import Votes
+from evote.web.elections.votes import Votes, only_in_database_error
 
 
 class Elections:
@@ -255,6 +257,30 @@ class Elections:
         votes.create(name, draft, roll, checked_attachments(attachments, draft), prepare)
         return votes.vote(name)
 
+    def review(
+        self,
+        name: str,
+        draft: Draft,
+        *,
+        voters: Mapping[Any, str] | Iterable[Mapping[str, object]] | None = None,
+        attachments: Mapping[str, bytes] | None = None,
+        prepare: Callable[[Vote], object] | None = None,
+        language: str = "",
+    ) -> Review:
+        """Return the errors and warnings that `create` would give, each with its field. Nothing is stored or logged.
+
+        It takes about as long as `create`, and calls `prepare` too. The texts are in `language`, `en` or `fr`; by
+        default in the first of `languages`.
+
+        Raises:
+            StateError: The votes are in a folder.
+            CouldNotCheck: The database has failed.
+        """
+        if not isinstance(votes := self._votes, DatabaseVotes):
+            raise only_in_database_error("review")
+        language = language or votes.settings.language
+        return review_creation(votes, name, draft, voters, attachments, prepare, language)
+
     def __getitem__(self, name: str) -> Vote:
         """Return a vote; raise `KeyError` if there is no such vote."""
         if name not in self:
@@ -418,6 +444,10 @@ class Elections:
         That is a database or disk that fails, a vote that no key opens, the votes' alerts, a tie, a job or `notify`
         that fails or hangs, a scheduler that lacks the key or has been silent for five minutes, and backups that are
         missing or should be gone. Any process may call it, and it waits at most 20 seconds for a database.
+
+        For votes in a database, it also counts visitors who were refused for an id that differs from one on the roll
+        only in case, leading zeros or spaces, until one of them gets in, the roll's ids change, or the voting ends.
+        And, except on localhost, it tells if a vote needs its pages and no request has ever reached `url`.
 
         The sentences are in the first of the `languages` and may name files and servers, so do not publish them.
         """

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+import time
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
@@ -38,6 +39,7 @@ from evote.web.route_dependencies import is_from_another_origin
 _THREADS: Final = 16
 _BODY_SECONDS: Final = 10.0
 _FORM_BYTES: Final = 64 << 10  # the lots of a tie between hundreds
+_NOTE_SECONDS: Final = 60  # a restore may have lost the note
 
 
 class _Page(NamedTuple):
@@ -87,6 +89,7 @@ class Router:
         self._votes = votes
         self._settings = votes.settings
         self._public_requests = PublicRequests(votes)
+        self._next_note = 0.0
         self._threads = CapacityLimiter(
             _THREADS
         )  # of its own, so that a vote that hangs leaves the host its threads
@@ -94,6 +97,10 @@ class Router:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Answer a request."""
         name, slash, page = scope["path"].removeprefix("/").partition("/")
+        if (is_name(name) or scope.get(GRANTED)) and time.monotonic() >= self._next_note:
+            self._next_note = time.monotonic() + _NOTE_SECONDS
+            if not await run_sync(self._votes.note_served, limiter=self._threads):
+                self._next_note = 0.0
         is_private = GRANTED in scope or is_personal(scope["path"])
         app: ASGIApp
         if name == STATIC:

@@ -34,11 +34,12 @@ from evote.verify.report import no_progress
 from evote.web._hosting.result_publishing import read_results
 from evote.web.elections import file_closing, lots, proxies, voter_state
 from evote.web.elections.lots import Tie
+from evote.web.elections.review import Review
 from evote.web.elections.setup.arguments import finish_setup, verify_attachments_given, verify_own_ids
 from evote.web.elections.setup.change import change_staged
 from evote.web.elections.trustee_accounts import read_accounts, write_accounts
 from evote.web.elections.voter_state import VoterState
-from evote.web.elections.votes import Prepare, Votes, deleted_error, not_sealed_error
+from evote.web.elections.votes import Prepare, Votes, deleted_error, not_sealed_error, only_in_database_error
 
 if TYPE_CHECKING:
     from evote.web.elections.database.mailings import Mailing
@@ -203,6 +204,18 @@ class Vote(Exchange):
         """
         change_staged(self._votes.settings, self.office, draft, voters, accept_server_key=accept_server_key)
         finish_setup(self, prepare, submit=False)
+
+    def review_change(
+        self,
+        *,
+        draft: Draft | None = None,
+        voters: Mapping[Any, str] | Iterable[Mapping[str, object]] | None = None,
+        reason: str,
+        prepare: Callable[[Vote], object] | None = None,
+        language: str = "",
+    ) -> Review:
+        """Return the errors and warnings that `change` would give, as `Elections.review` does for `create`."""
+        raise only_in_database_error("review_change")
 
     def second_round(
         self,

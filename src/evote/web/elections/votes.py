@@ -69,6 +69,10 @@ class Votes(ABC):
     def note_waiting(self, name: str) -> None:
         """Learn that a visitor waits for a step of this vote."""
 
+    def note_served(self) -> bool:
+        """Learn that requests reach this process; False if that is to be repeated at the next. It never raises."""
+        return True
+
     def is_halted(self, name: str) -> bool:  # noqa: ARG002
         """Tell whether a vote that cannot be served is known to have lost ballots. It never raises."""
         return False
@@ -116,6 +120,11 @@ class Votes(ABC):
 def not_sealed_error(name: str) -> TooEarly:
     """Return the refusal of a question about a vote's seal."""
     return TooEarly("The vote {name} is not sealed yet.", name=name)
+
+
+def only_in_database_error(member: str) -> StateError:
+    """Return the refusal of what a folder does not offer."""
+    return StateError("{member} is only for votes in a database, and not in a folder.", member=member)
 
 
 def name_taken_error(name: str) -> StateError:

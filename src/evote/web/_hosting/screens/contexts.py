@@ -47,6 +47,7 @@ def dashboard_context(
     """Return what `dashboard.html` shows besides the ballots."""
     ballots = [one for one in ballots if not one.vote_status.ending]
     return {
+        "signed_in_as": voter,
         "done": sum(one.state == "voted" for one in ballots),
         "all": len(ballots),
         "without_candidates": list(contests_without_candidates(voter, elections)),

@@ -25,6 +25,7 @@ from evote.web._hosting.page_memo import once_per_page
 from evote.web._hosting.screens.restore_notices import RestoreState
 from evote.web.arrival import arrival_time
 from evote.web.elections.database.job_rows import save_problems
+from evote.web.elections.database.near_misses import NearMisses
 from evote.web.elections.database.sealed import DatabaseElection
 
 if TYPE_CHECKING:
@@ -63,6 +64,7 @@ class BoardElection(DatabaseElection):
         super().__init__(stage, _WatchedBox(stage))
         self._board, self._organiser = stage.board, stage.organiser
         self._tables = context_of(stage.board).tables
+        self._near_misses = NearMisses(stage.rows, lambda: stage.names)
 
     @cached_property
     def _secret(self) -> bytes:
@@ -73,6 +75,7 @@ class BoardElection(DatabaseElection):
         return self._stage.names
 
     def note_visit(self, voter: str) -> None:
+        self._near_misses.note(voter)
         board = context_of(self._board)
         if self.manifest.early_closing and voter in self.names:
             with suppress(EvoteError):  # they can still vote

@@ -6,6 +6,7 @@ Spec: BBD-26
 
 from __future__ import annotations
 
+import json
 import secrets
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
@@ -40,6 +41,7 @@ from evote.storage.sql_board.named_votes import Superseded, VoteRows
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database import creation, proxies
 from evote.web.elections.database.closed_file import file_closed_error
+from evote.web.elections.database.near_misses import forget_near_misses
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.preparation import Preparation, PreparedVote, roll_bytes
 from evote.web.elections.database.stage import DRAFT, LAST_NAMES, NAMES, ROLL, SECRET, Stage
@@ -70,6 +72,8 @@ def change_vote(
     reason: str,
     prepare: Prepare,
     attachments: Mapping[str, bytes] | None = None,
+    *,
+    dry_run: bool = False,
 ) -> bool:
     """Give a vote another draft or roll, and tell whether it must be sealed again. A refusal changes nothing."""
     if not isinstance(stage, (OnBoard, Preparation)):
@@ -102,6 +106,8 @@ def change_vote(
         votes, scratch, draft, roll, files, partial(_prepare_copy, stage, before, roll, prepare)
     )
     _verify_same_key(stage, staged.accounts.attached_to(staged.draft))  # `prepare` may have changed it
+    if dry_run:
+        return False
 
     imported = Journal(staged.folder / "private").last("roll-imported") if new_roll else None
     is_same = staged.draft == unchanged and _rights(staged.voters) == _rights(before.voters)
@@ -190,6 +196,8 @@ def _attachments(stage: OnBoard | Preparation, draft: Draft) -> Mapping[str, byt
 def _store(stage: Stage, description: Mapping[str, bytes], draft: Draft) -> None:
     """Store the description, and have every process open the vote again. The caller holds the lock."""
     rows = stage.rows
+    if json.loads(description[NAMES]).keys() != stage.names.keys():
+        forget_near_misses(rows)
     for row, data in description.items():
         rows.write(row, data)
     closes = draft.timetable.closes

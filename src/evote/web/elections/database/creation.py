@@ -19,6 +19,7 @@ from evote.board.issuer_notes import ISSUER_NOTES
 from evote.board.tables import RECORD
 from evote.errors import EvoteError, ParameterError, StateError, StorageError
 from evote.languages import using_zone
+from evote.notices import notice
 from evote.office.box.last_names import read_last_names
 from evote.office.box.proxies import read_proxies
 from evote.office.organiser_api import Office
@@ -29,12 +30,14 @@ from evote.office.setup.voter_keys import read_codes
 from evote.storage.election.record_folder import ElectionFolder
 from evote.storage.file_location_type import Location, StoragePath
 from evote.storage.files import is_file, read_bounded
+from evote.storage.sql_board.address import Creation
 from evote.storage.sql_board.database import Database
 from evote.storage.sql_board.key_table import create_tables
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry
 from evote.storage.sql_board.row_folder import RowFolder
 from evote.web.elections.database.preparation import PreparedVote, roll_bytes
-from evote.web.elections.database.stage import ACCOUNTS, DRAFT, FIRST_ROUND, LAST_NAMES, NAMES, ROLL, log
+from evote.web.elections.database.served_url import EXPECTS_NOTE
+from evote.web.elections.database.stage import ACCOUNTS, DRAFT, FIRST_ROUND, LAST_NAMES, NAMES, ROLL
 from evote.web.elections.trustee_accounts import note_policy, read_accounts
 from evote.web.elections.vote import fill_and_submit
 from evote.web.elections.votes import Prepare, name_taken_error
@@ -83,16 +86,33 @@ def create_vote(
     prepare: Prepare,
 ) -> None:
     """Stage a vote in memory, and store it."""
+    roll = required_roll(roll)
+    rows = new_rows(votes, name, draft, "preparation")
+    verify_name_free(votes, name)
+    commit_vote(rows, stage_vote(votes, rows, draft, roll, attachments, prepare).store)
+
+
+def required_roll(roll: PreparedRoll | None) -> PreparedRoll:
+    """Return the roll, if one was given."""
     if roll is None:
         raise ParameterError("A vote in a database needs its voters when it is created.", argument="voters")
-    rows = new_rows(votes, name, draft, "preparation")
+    return roll
+
+
+def verify_name_free(votes: DatabaseVotes, name: str) -> None:
+    """Refuse the name of another vote."""
     if votes.has(name):
         raise name_taken_error(name)
-    commit_vote(rows, stage_vote(votes, rows, draft, roll, attachments, prepare).store)
 
 
 def new_rows(votes: DatabaseVotes, name: str, draft: Draft, stage: str, source: bytes = b"") -> VoteRows:
     """Refuse what this site could not take to the end, and return the rows that a vote will have."""
+    verify_site(votes, draft)
+    return unstored_rows(votes, name, draft, stage, source, create=True)
+
+
+def verify_site(votes: DatabaseVotes, draft: Draft) -> None:
+    """Refuse a vote for which the site lacks the key, backups or TLS."""
     if not votes.settings.key.keys:
         raise StateError(
             "A vote in a database needs the site's key, in EVOTE_KEY or the argument key. Make it once, with "
@@ -110,15 +130,20 @@ def new_rows(votes: DatabaseVotes, name: str, draft: Draft, stage: str, source: 
         )
     if draft.mode == "REAL":
         votes.verify_ready()
-    database = Database(votes.address, create=True)
+
+
+def unstored_rows(
+    votes: DatabaseVotes, name: str, draft: Draft, stage: str, source: bytes = b"", *, create: Creation
+) -> VoteRows:
+    """Return the rows that a vote will have, unless the database could lose them."""
+    database = Database(votes.address, create=create)
     try:
         database.verify_durable()
     except ParameterError as error:
         if draft.mode == "REAL":
             raise
-        log.warning(
-            "%s This test election is accepted.", error
-        )  # or a trial would promise what is then refused
+        # Or a trial would promise what is then refused.
+        notice("{refusal} This test election is accepted.", refusal=error.phrase)
     entry = VoteEntry.make(
         id=secrets.token_bytes(32), stage=stage, mode=draft.mode, closes=draft.timetable.closes, source=source
     )
@@ -131,7 +156,7 @@ def stage_vote(
     votes: DatabaseVotes,
     rows: VoteRows,
     draft: Draft,
-    roll: PreparedRoll,
+    roll: PreparedRoll | None,
     attachments: Mapping[str, bytes],
     prepare: Prepare,
 ) -> Staged:
@@ -182,6 +207,7 @@ def commit_vote(rows: VoteRows, write: Write, former: VoteRows | None = None) ->
             if former:
                 former.delete()
             rows.begin()
+            rows.plain.insert(EXPECTS_NOTE, b"")
             write()
     except Superseded:
         raise

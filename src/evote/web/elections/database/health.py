@@ -18,6 +18,8 @@ from evote.web._hosting.host import describe_failure
 from evote.web._hosting.installation import restart_notice
 from evote.web.elections.database.erasures import overdue_erasures
 from evote.web.elections.database.memories import vanished_votes
+from evote.web.elections.database.near_misses import near_miss_problems
+from evote.web.elections.database.served_url import unserved_sentences
 from evote.web.elections.database.stage import Stage
 from evote.web.elections.health import HealthCheck, silent_scheduler_sentences, with_cause
 
@@ -92,4 +94,8 @@ def _of_stage(stage: Stage) -> Iterator[Phrase]:
             return
         stage.rows.renew_key()
     if not entry.is_settled:
-        yield from map(with_cause, stage.check())
+        problems = stage.check()
+        yield from map(with_cause, problems)
+        if stage.expects_voters() and all(problem.kind != "copy" for problem in problems):
+            yield from unserved_sentences(stage)
+            yield from map(with_cause, near_miss_problems(stage.rows))

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Final, TypeVar
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.model import Election
 from evote.board.running import Caller
+from evote.board.tables import STATE, read_state
 from evote.office.remote.saved_problems import JobProblems, Problem
 from evote.office.remote.status import STEP_FAILED, ExchangeStatus, alert_of
 from evote.office.setup.first_round_winners import FIRST_ROUND_FILE
@@ -34,6 +35,7 @@ from evote.web._hosting.host import describe_failure
 from evote.web._hosting.notifications import Message
 from evote.web.elections.callbacks import job_context
 from evote.web.elections.database.job_rows import read_problems, save_problems
+from evote.web.elections.database.near_misses import near_miss_problems
 from evote.web.elections.health import status_problems
 from evote.web.elections.mounted_election import MountedElection
 from evote.web.elections.trustee_accounts import TrusteeAccounts
@@ -144,7 +146,17 @@ class Stage(ABC):
         """Return where the vote stands."""
         status = self.own_status()
         problems = self.problems(status, read_problems(self.rows))
+        problems += [
+            one for one in near_miss_problems(self.rows) if self.expects_voters()
+        ]  # no job tells of them
         return replace(status, alerts=(*status.alerts, *map(alert_of, problems)))
+
+    def expects_voters(self) -> bool:
+        """Tell, without opening the board, whether the voting is still to come or under way."""
+        if self.rows.entry.stage != "board":
+            return self.rows.entry.stage == "preparation"
+        state = read_state(self.rows.private[STATE], self.rows.private)
+        return state.stage == "vote" or not state.is_opened
 
     def problems(self, status: ExchangeStatus, by_job: Mapping[str, JobProblems]) -> list[Problem]:
         """Return what is wrong besides the alerts of `own_status`, given what the jobs have saved."""

@@ -54,6 +54,7 @@ from evote.web.elections.database.new_links import request_link
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.overview import Overview
 from evote.web.elections.database.preparation import Preparation, PreparedVote
+from evote.web.elections.database.rehearsal import review_change
 from evote.web.elections.database.second_round import create_second_vote
 from evote.web.elections.database.stage import Organiser, Stage, T
 from evote.web.elections.database.trustees import VoteExchange
@@ -61,6 +62,7 @@ from evote.web.elections.database.voting_codes import accept_notes
 from evote.web.elections.file_closing import verify_author
 from evote.web.elections.lots import Tie
 from evote.web.elections.proxies import late_limit_error
+from evote.web.elections.review import Review
 from evote.web.elections.setup.arguments import Voters, checked_roll
 from evote.web.elections.vote import Vote
 from evote.web.elections.voter_state import VoterState
@@ -128,6 +130,20 @@ class DatabaseVote(Vote):
         if not isinstance(voters, Mapping | None) and isinstance(voters, Iterable):
             voters = list(voters)  # the step may be repeated
         self._act(lambda stage: change_vote(stage, draft, next_roll, reason, prepare))
+
+    def review_change(
+        self,
+        *,
+        draft: Draft | None = None,
+        voters: Voters | None = None,
+        reason: str,
+        prepare: Prepare = None,
+        language: str = "",
+    ) -> Review:
+        if not isinstance(voters, Mapping | None) and isinstance(voters, Iterable):
+            voters = list(voters)  # the step may be repeated
+        language = language or self._votes.settings.language
+        return self._act(lambda stage: review_change(stage, draft, voters, reason, prepare, language))
 
     def second_round(
         self,

@@ -31,7 +31,7 @@ from evote.storage.sql_board.key_table import create_tables
 from evote.storage.sql_board.named_votes import Superseded, VoteEntry, VoteRows, read_entry, vote_list
 from evote.storage.sql_board.table import ROWS
 from evote.web._hosting import job_runner
-from evote.web.elections.database import creation, damage, erasures
+from evote.web.elections.database import creation, damage, erasures, served_url
 from evote.web.elections.database.closed_file import ClosedFile
 from evote.web.elections.database.health import DatabaseHealth
 from evote.web.elections.database.jobs import DatabaseJobs
@@ -262,6 +262,14 @@ class DatabaseVotes(Votes):
         """Return an application that follows the vote through its stages."""
         apps = self._trustee_apps
         return apps.get(name) or apps.setdefault(name, shared_trustee_app(VoteExchange(self, name)))
+
+    def note_served(self) -> bool:
+        """Note it in the database, once that has a vote."""
+        with suppress(EvoteError):  # the request meets the same failure
+            if not (database := self.database()):
+                return False
+            served_url.note_served(database, self.settings.url)
+        return True
 
     def note_waiting(self, name: str) -> None:
         """Take the step, unless a scheduler does."""

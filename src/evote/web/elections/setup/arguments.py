@@ -165,23 +165,31 @@ def finish_setup(vote: Exchange, prepare: Callable[..., object] | None, *, submi
         synchronous("prepare", prepare)(vote)
     if not submit:
         return
-    if vote.office.draft.timetable.closes <= vote.office.clock():
-        raise ParameterError(
-            "The closing time has passed; set future times.", check="ACT-1", argument="closes"
-        )
+    verify_future_closing(vote.office)
     try:
         vote.submit()
     except REFUSALS as error:
-        if error.check == "MAN-14" and (
-            names := undrawn(vote.office.draft)
-        ):  # the office's advice is a command
-            raise ParameterError(
-                "{contest}: the order of the lists has not been drawn by lot. Record it in prepare, with "
-                "vote.draw_by_hand.",
-                contest=next(iter(names)),
-                check=error.check,
-                subject=error.subject,
-                argument="prepare",
-            ) from None
-        error.argument = _ARGUMENT_BY_RULE.get(error.check, "draft")
-        raise
+        raise submission_error(error, vote.office.draft) from None
+
+
+def verify_future_closing(office: Office[Location]) -> None:
+    """Refuse a closing time that has passed."""
+    if office.draft.timetable.closes <= office.clock():
+        raise ParameterError(
+            "The closing time has passed; set future times.", check="ACT-1", argument="closes"
+        )
+
+
+def submission_error(error: EvoteError, draft: Draft) -> EvoteError:
+    """Return a refusal of the submission, with the argument at fault."""
+    if error.check == "MAN-14" and (names := undrawn(draft)):  # the office's advice is a command
+        return ParameterError(
+            "{contest}: the order of the lists has not been drawn by lot. Record it in prepare, with "
+            "vote.draw_by_hand.",
+            contest=next(iter(names)),
+            check=error.check,
+            subject=error.subject,
+            argument="prepare",
+        )
+    error.argument = _ARGUMENT_BY_RULE.get(error.check, "draft")
+    return error
