@@ -13,6 +13,7 @@ from importlib import import_module
 from pathlib import Path
 from types import ModuleType
 from unittest.mock import patch
+from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
 import django.test
@@ -65,17 +66,18 @@ def client(framework: str, voting: ModuleType, tmp_path: Path) -> Iterator:
 
 def submit(client, address: str, **fields: object):
     hidden = re.findall(r'type="hidden" name="(\w+)" value="(\w+)"', client.get(address).text)
-    return client.post(address, data=fields | dict(hidden))
+    form = urlencode(fields | dict(hidden)).encode()  # as a browser sends it; Django's client would not
+    return post_body(client, address, form, "application/x-www-form-urlencoded")
 
 
 def sign_in(client, member: str, address: str = "/login"):
     return submit(client, address, member=member)
 
 
-def post_json(client, address: str, data: bytes):
+def post_body(client, address: str, data: bytes, kind: str = "application/json"):
     if isinstance(client, TestClient):
-        return client.post(address, content=data, headers={"Content-Type": "application/json"})
-    return client.post(address, data=data, content_type="application/json")
+        return client.post(address, content=data, headers={"Content-Type": kind})
+    return client.post(address, data=data, content_type=kind)
 
 
 def open_vote(voting: ModuleType, sandbox: Sandbox) -> None:
@@ -92,7 +94,7 @@ def test_member_signs_in_votes_and_reads_the_result(voting, sandbox, client, cap
     open_vote(voting, sandbox)
     login = client.get("/votes/agm/").headers["Location"]
     assert sign_in(client, "7", login).status_code == 403
-    assert post_json(client, "/votes/agm/v1/slot", b'{"contest":"council"}').status_code == 401
+    assert post_body(client, "/votes/agm/v1/slot", b'{"contest":"council"}').status_code == 401
     assert sign_in(client, "2", "/login?next=//elsewhere.example").headers["Location"] == "/"
     assert sign_in(client, "1", login).headers["Location"] == "/votes/agm/"
     assert "Ada Roy" in client.get("/votes/agm/").text
@@ -102,11 +104,11 @@ def test_member_signs_in_votes_and_reads_the_result(voting, sandbox, client, cap
     logo.close()
     assert logo.status_code == 200
 
-    slot = post_json(client, "/votes/agm/v1/slot", b'{"contest":"council"}').text
+    slot = post_body(client, "/votes/agm/v1/slot", b'{"contest":"council"}').text
     files = (client.get(f"/votes/agm/v1/{name}.json").text.encode() for name in ("seal", "manifest", "keys"))
     public = PublicElection.from_bytes(*files, election=voting.votes["agm"].election_id)
     ballot = encrypt_ballot(public, Slot(**json.loads(slot)), Choice.list("green"))
-    assert ballot.code in post_json(client, "/votes/agm/v1/ballot", ballot.to_bytes()).text
+    assert ballot.code in post_body(client, "/votes/agm/v1/ballot", ballot.to_bytes()).text
     assert "please vote" not in client.get("/").text.lower()
     for member in "2345":
         sandbox.cast("agm", member, Choice.list("green"))

@@ -72,7 +72,7 @@ def test_staff_take_a_vote_from_a_tie_to_its_closed_file(host, tmp_path) -> None
         response = host.submit("attendance/", format=kind, reason="For the committee.")
         assert f"agm-attendance.{kind}" in response.headers["Content-Disposition"]
         assert "Roy" in response.text
-    assert (vote.events()[-1].kind, vote.events()[-1].actor) == ("attendance-exported", "organiser")
+    assert (vote.events()[-1].operation, vote.events()[-1].actor) == ("attendance-exported", "organiser")
 
     refusal = host.submit("archive/", **CODES | {"again-2": "a slip of the finger"})
     assert (refusal.status_code, KEEPERS["Ada"] in refusal.text) == (400, False)

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from evote._core.manifest.contest_quorum import voters_for_quorum
 from evote._core.manifest.contests import AnyContest
 from evote._core.manifest.model import Election
+from evote._core.manifest.sealed_manifest import Manifest
 from evote._core.manifest.voter_anonymity_check import FEW
 from evote.phrases import Phrase
 from evote.web._hosting.contest_titles import titles_of
@@ -30,7 +31,7 @@ class ContestTurnout:
     needed: int | None
 
 
-def contest_turnout(election: Election, voted: Mapping[str, int]) -> list[ContestTurnout]:
+def contest_turnout(election: Manifest, voted: Mapping[str, int]) -> list[ContestTurnout]:
     """Return the turnout of each contest that has candidates."""
     titles = titles_of(election)
     return [

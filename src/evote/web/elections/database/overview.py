@@ -77,7 +77,7 @@ class Overview:
         has_none = self.status.stage in (*_BEFORE_THE_OPENING, "cancelled") or self.status.abandoned
         if has_none or not self.served:
             return []
-        return contest_turnout(self.plan, self.served.box.turnout())
+        return contest_turnout(self.served.manifest, self.served.box.turnout())
 
     @property
     def awaited(self) -> list[Participant]:

@@ -21,7 +21,7 @@ from evote.web.elections.database.votes import DatabaseVotes
 from evote.web.elections.organiser.forms import BUTTONS
 
 _FOR_OPERATOR: Final = Phrase("Tell whoever runs this site: only they can deal with this.")
-_TURNS: Final = {
+_TURNS: Final[dict[str, Phrase | str]] = {
     "organiser": Phrase("It is your turn."),
     "trustees": Phrase("It is the trustees' turn."),
     "voters": Phrase("It is the voters' turn."),
@@ -68,7 +68,7 @@ def list_row(votes: DatabaseVotes, name: str) -> ListRow:
             return ListRow(name, vote.title, [Phrase("The vote is over.")], (2, -entry.closes))
         with one_page():
             overview = vote.overview()
-            sentences = [next(overview.sentences()), _TURNS[overview.turn]]
+            sentences: list[Phrase | str] = [next(overview.sentences()), _TURNS[overview.turn]]
     except ELECTION_FAILURES as error:
         log_for_operator(f"The vote {name} cannot be served: {error}")
         return ListRow(name, vote.title, [Phrase("This vote cannot be read."), _FOR_OPERATOR], (0, 0))
@@ -113,9 +113,10 @@ def overview_context(vote: DatabaseVote, overview: Overview, path: str) -> dict[
         for one in overview.status.participants
     ]
     minutes = downloads(overview.served)["minutes"] if overview.served else {}
-    documents = [(f"{vote.url}published/{file}", title) for file, title in minutes.items()]
-    if documents:
-        documents.insert(0, (f"{vote.url}results/", Phrase("Results")))
+    documents: list[tuple[str, Phrase | str]] = (
+        [(f"{vote.url}results/", Phrase("Results"))] if minutes else []
+    )
+    documents += [(f"{vote.url}published/{file}", title) for file, title in minutes.items()]
     waits_for_operator = overview.turn == "organiser" and not (overview.is_held or overview.ties)
     return {
         "sentences": [*overview.sentences()],

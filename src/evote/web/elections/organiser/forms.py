@@ -110,7 +110,7 @@ def _extend(vote: DatabaseVote, overview: Overview, _subject: str) -> Form:
 
 def _close_early(vote: DatabaseVote, overview: Overview, _subject: str) -> Form:
     signing = Phrase("A quorum of the trustees must sign this within five minutes, so call them first.")
-    paragraphs = [
+    paragraphs: list[Phrase | str] = [
         *closing_warnings(overview.plan, overview.turnout),
         _AT_ONCE if overview.status.server_held else signing,
         Phrase("The voters are told."),
