@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The invitation, the reminders and the result for the voters of a vote in a database (BBD-13)."""
+"""The invitation, the reminders and the result for the voters of a vote in a database (BBD-36)."""
 
 from __future__ import annotations
 
@@ -243,6 +243,48 @@ def test_failed_reminders_are_repeated_and_nothing_kept_names_their_recipients(h
     assert (got(host, "reminder"), vote.mailings()["reminder"].state) == (list(MANY), "sent")
     assert ids == {mails(host, "reminder")[member].id for member in failing}
     assert host.votes.check() == []
+
+
+@pytest.mark.parametrize("end", ["next reminder", "closing"])
+def test_place_of_a_failed_reminder_is_not_kept_once_nobody_will_try_again(host, end: str) -> None:
+    def places() -> list[int]:
+        _, entries = json.loads(host.stage().rows.plain["notified"])
+        return [place for entry in entries.values() if entry[4:] for place in entry[-1][1]]
+
+    vote = host.open()
+    host.before = lambda mail: mail.accounts == ("2",) and refuse(mail)
+    vote.remind()
+    host.at(OPENS + 4 * HOUR)
+    assert len(places()) == 1
+    if end == "closing":
+        host.at(GRACE_ENDS)
+        host.votes.tick()
+    else:
+        host.cast("2", "together")
+        assert vote.remind()
+        host.votes.tick()
+    assert (places(), vote.mailings()["reminder"].state) == ([], "" if end == "closing" else "sent")
+
+
+def test_killed_scheduler_repeats_only_its_last_calls_and_under_their_ids(host) -> None:
+    class Killed(BaseException):
+        pass
+
+    def send_slowly(_mail: Notification) -> None:
+        host.clock.now += 0.2
+        if len(got(host, "invitation")) == 33:
+            raise Killed
+
+    vote = host.sealed(MANY)
+    vote.invite()
+    host.before = send_slowly
+    with pytest.raises(Killed):
+        host.votes.tick()
+    other = host.another()
+    other.votes.tick()
+    first, second = mails(host, "invitation"), mails(other, "invitation")
+    assert sorted(first | second) == list(MANY)
+    assert [first[member].id == second[member].id for member in first.keys() & second] == [True] * 3
 
 
 def test_mail_server_that_is_down_is_left_alone_although_most_are_skipped(host) -> None:

@@ -175,6 +175,12 @@ class StoredDeliveries(ABC):
             lambda old: old if old.is_told else old._replace(saves=old.saves + 1, progress=progress),
         )
 
+    def forget_progress(self, is_given_up: Callable[[str], bool]) -> None:
+        """Forget whom some messages have reached, given their keys. They must never be offered again."""
+        for key, entry in list(self._entries.items()):
+            if entry.progress != Progress() and is_given_up(key):
+                self._change(key, lambda old: old._replace(saves=old.saves + 1, progress=Progress()))
+
     def _change(self, key: str, change: Callable[[_Entry], _Entry]) -> None:
         """Change an entry and save it, unless the callback has given the name to a new vote."""
         salt = self._salt

@@ -23,6 +23,8 @@ from evote.web._hosting.notifications import Message, is_explained
 Offer = Callable[[Message, str], bool | None]
 """Delivers a message under an id, or raises. It returns False if the message must wait, and None to skip a voter."""
 _SAVED_EVERY: Final = 100
+_SLOWLY_SAVED_EVERY: Final = 10
+"""The same, if that many take a second. A save after each call would show which voters a reminder skips."""
 _MOST_FAILURES_IN_A_ROW: Final = 10
 _LONGEST_DELAY: Final = 3600
 
@@ -44,7 +46,7 @@ class _Delivery:
     def run(self, offer: Offer, renew: Callable[[], bool]) -> None:
         """Offer it to those who were not tried yet, or else to those for whom it has failed."""
         is_retry = self._position >= self.size
-        in_a_row = 0
+        in_a_row, saved_at = 0, self._clock()
         for count in range(1, 1 + (len(self._failed) if is_retry else self.size - self._position)):
             number = self._failed.popleft() if is_retry else self._position
             self._position += not is_retry
@@ -66,8 +68,9 @@ class _Delivery:
                 raise BusyError
             if in_a_row == _MOST_FAILURES_IN_A_ROW:  # the mail server is probably down
                 break
-            if count % _SAVED_EVERY == 0:
+            if count % (_SLOWLY_SAVED_EVERY if self._clock() >= saved_at + 1 else _SAVED_EVERY) == 0:
                 self._save(self.saved.rounds, retry_at=0)
+                saved_at = self._clock()
         self.pause()
 
     def _wait_before(self, number: int, *, is_retry: bool) -> None:

@@ -46,9 +46,8 @@ class MailingRound:
         rows = self.stage.rows
         if (seen := (int(now), read_versions(rows.database, [rows.name]))) != self._seen:
             with one_page():
-                is_current = (
-                    self.stage.votes.stage(rows.name) is self.stage
-                )  # or names may have been corrected
+                # After a correction of names, the vote has another stage.
+                is_current = self.stage.votes.stage(rows.name) is self.stage
                 self._is_due = is_current and course_of(self.stage, self.request) == "due"
                 if self._is_due:
                     self._read_vote()

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The invitation, the reminders and the result for voters: when each is allowed, its request, and how far it has come.
 
-Spec: BBD-13
+Spec: BBD-36
 """
 
 from __future__ import annotations
@@ -119,6 +119,13 @@ def course_of(stage: Stage, request: Request) -> Literal["due", "paused", "stopp
     if not is_same or stage.votes.settings.clock() >= request.time + _LAPSE_SECONDS:
         return "stopped"
     return "paused" if is_paused else "due"
+
+
+def is_past_reminder(stage: Stage, key: str) -> bool:
+    """Tell whether a key is that of a reminder which the next one or the end of the voting has stopped for good."""
+    if not key.startswith("mailing reminder "):
+        return False
+    return not stage.expects_voters() or all(key != one.key for one in read_requests(stage).values())
 
 
 def _state_of(

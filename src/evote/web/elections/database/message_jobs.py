@@ -201,9 +201,8 @@ class _MailingJob(_NotifyJob):
 
     def __init__(self, runner: DatabaseJobs) -> None:
         super().__init__(runner)
-        self._rounds: dict[
-            str, dict[str, MailingRound]
-        ] = {}  # by vote and key, so that a retry sorts no roll
+        # By vote and key, so that a retry sorts no roll.
+        self._rounds: dict[str, dict[str, MailingRound]] = {}
 
     def forget(self, vote: str) -> None:
         super().forget(vote)
@@ -213,6 +212,8 @@ class _MailingJob(_NotifyJob):
         stage = self._runner.stage(run.vote)
         deliveries = self._load(stage)
         try:
+            # With the vote's key, the places at which a reminder has failed would tell who had not voted by then.
+            deliveries.forget_progress(partial(mailings.is_past_reminder, stage))
             rounds = self._rounds[run.vote] = self._due(stage, deliveries)
             messages = [one.message for one in rounds.values()]
         except EvoteError:  # the job `advance` reports it
