@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from evote import verify
+from evote import verify_record
 from evote.board.api import context_of
 from evote.board.gaps import note_row, read_note
 from evote.errors import CouldNotCheck
@@ -23,6 +23,7 @@ from support.gaps import as_if_real  # noqa: F401 - a fixture
 from support.hosted import CLOSES, GRACE_ENDS, OPENS, START, hosted_draft
 from support.hosted_archives import KEEPERS, audited
 from support.organiser import ROOT, StaffedHost, text_of
+from support.paper_on_board import station_draft
 
 HOUR = 3600
 CODES = {
@@ -72,14 +73,16 @@ def test_staff_take_a_vote_from_a_tie_to_its_closed_file(host, tmp_path) -> None
         response = host.submit("attendance/", format=kind, reason="For the committee.")
         assert f"agm-attendance.{kind}" in response.headers["Content-Disposition"]
         assert "Roy" in response.text
+    assert "is too long" in text_of(host.submit("attendance/", format="csv", reason="a\0b"))
     assert (vote.events()[-1].operation, vote.events()[-1].actor) == ("attendance-exported", "organiser")
 
     refusal = host.submit("archive/", **CODES | {"again-2": "a slip of the finger"})
     assert (refusal.status_code, KEEPERS["Ada"] in refusal.text) == (400, False)
+    assert [host.submit("archive/", **CODES | {"name-1": x}).status_code for x in ("\0", "Bea ")] == [400] * 2
     (tmp_path / "archive.tar").write_bytes(host.submit("archive/", **CODES).content)
     names, attendance = audited(tmp_path / "archive.tar")
     assert ("documents/minutes-en.html" in names, b"Ada Roy" in attendance) == (True, True)
-    assert verify(tmp_path / "archive.tar").verified
+    verify_record(tmp_path / "archive.tar")
 
     assert "Tick this box" in text_of(host.submit("close-file/", sure=""))
     host.decide("close-file/")
@@ -108,6 +111,23 @@ def test_server_held_key_extends_closes_and_cancels_at_once(host) -> None:
     assert host.votes["other"].status().stage == "cancelled"
     assert host.staff.post(f"{ROOT}other/extend/", data=stale).status_code == 409
     assert host.submit("archive/", "other", **CODES).status_code == 200
+    assert "To print" not in host.text("other/attendance/")  # that needs a closing
+
+
+def test_decision_that_fails_does_not_show_its_cause(host) -> None:
+    host.open()
+    with patch("evote.web._board.organiser.run_pass", side_effect=CouldNotCheck("db7.internal is away.")):
+        response = host.submit("extend/", closes=typed_time(CLOSES + HOUR), reason="A strike.")
+    assert (response.status_code, "db7" in response.text) == (409, False)
+
+
+def test_turn_is_the_same_in_the_list_and_ends_with_the_voting(host) -> None:
+    host.open().suspend(reason="A doubt.")
+    assert ["only they can" in host.text(path) for path in ("", "agm/")] == [True, True]
+    host.at(CLOSES)
+    assert "only they can" not in host.text()
+    host.clock.now = GRACE_ENDS
+    assert "The vote is over. The server takes the next step" in host.text()
 
 
 def test_decision_waits_for_the_trustees_and_can_be_taken_back(host, tmp_path) -> None:
@@ -184,6 +204,44 @@ def test_new_link_goes_through_notify_once_and_the_others_are_told(host, tmp_pat
     assert "link/bruno/" in host.offered()
 
 
+@pytest.mark.parametrize("has_key", [False, True])
+def test_new_link_waits_until_the_others_are_told(tmp_path, has_key) -> None:
+    told, unreachable = [], {"chloe"}
+
+    def notify(notification) -> None:
+        if notification.kind == "link-replaced" and unreachable & {*notification.accounts}:
+            raise ConnectionError
+        told.append((notification.kind, *notification.accounts))
+
+    host = StaffedHost(f"sqlite:///{tmp_path}/votes.db", notify=notify)
+    open_with_trustees(host, tmp_path) if has_key else host.create(draft=hosted_draft())
+    host.votes.tick()
+    told.clear()
+    host.decide("link/bruno/")
+    host.votes.tick()
+    assert ("link", "bruno") not in told
+    unreachable.clear()
+    host.at(host.clock.now + 60)
+    assert [one for one in told if "link" in one[0]][-2:] == [("link-replaced", "chloe"), ("link", "bruno")]
+
+
+def test_new_link_that_keeps_failing_is_given_up(tmp_path) -> None:
+    def notify(notification) -> None:
+        if notification.kind == "link" and host.clock.now >= OPENS:
+            host.votes["agm"].issue_token(*notification.accounts)
+            raise ConnectionError
+
+    host = StaffedHost(f"sqlite:///{tmp_path}/votes.db", notify=notify)
+    open_with_trustees(host, tmp_path)
+    host.decide("link/bruno/")
+    host.votes.tick()
+    assert "could not be sent. The server keeps trying. Tell whoever runs this site" in host.text()
+    by_hand = host.votes["agm"].issue_token("bruno")
+    host.at(OPENS + 600)
+    assert host.votes["agm"].identify(by_hand) == "bruno"
+    assert ("but could not be sent." in host.text(), "keeps trying" in host.text()) == (True, False)
+
+
 def test_no_link_is_offered_that_nobody_could_send(tmp_path) -> None:
     host = StaffedHost(f"sqlite:///{tmp_path}/votes.db", notify=None)
     host.create(draft=hosted_draft())
@@ -212,7 +270,7 @@ def test_gap_in_which_the_server_may_have_counted_is_the_operator_s(host) -> Non
     host.clock.now = GRACE_ENDS + HOUR
     host.votes.tick()
     (alert,) = vote.status().alerts
-    assert "only they can deal with this" in host.text()
+    assert "The vote is over. Tell whoever runs this site" in host.text()
     assert host.offered() == ["cancel/"]
     assert host.staff.post(f"{ROOT}agm/gap/{alert.gap}/", data=form).status_code == 409
     assert vote.status().alerts[0].gap == alert.gap
@@ -224,7 +282,7 @@ def test_copy_of_the_database_offers_nothing(host) -> None:
     copy = StaffedHost(host.address, url="https://staging.example.org/votes")
     copy.clock.now = OPENS
     assert copy.offered() == []
-    assert "only they can deal with this" in copy.text()
+    assert "The vote is open. Tell whoever runs this site" in copy.text()
 
 
 @pytest.mark.parametrize("has_counters", [True, False])
@@ -238,6 +296,11 @@ def test_turnout_counts_people_and_reads_no_mark(host, has_counters) -> None:
     host.cast("2", "together")
     with patch("evote.web._board.box.voted", side_effect=AssertionError) if has_counters else patch.dict({}):
         assert "Voted: 2 of 4." in host.text()
+
+
+def test_turnout_says_that_it_leaves_out_paper_votes(host) -> None:
+    host.open(draft=station_draft(SERVER_HELD))
+    assert "Online votes Council Voted: 0 of 4." in host.text()
 
 
 def test_stopped_scheduler_is_shown(host) -> None:

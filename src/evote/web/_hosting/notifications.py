@@ -66,6 +66,7 @@ class Notification:
 
     - `tie`: lots must be drawn, also when a drawing has led to another tie.
     - `link`: a key meeting is open, and a trustee has no token. One that you have revoked is not asked for again.
+      Staff can ask for a new one at any stage, which comes once every other trustee has had `link-replaced`.
     - `removed`: the submitted draft no longer names this trustee.
     - `destroy`: the file is closed, and there is no hold, so this trustee should destroy their share.
     - `loss`: ballots may be lost, as the vote has found, or as the organiser has stated after a restore or a gap.
@@ -79,11 +80,11 @@ class Notification:
         id: The same if it is repeated, which happens only after an exception, a hang, a crash or a restore.
         vote: The vote's name.
         kind: For the organiser, `result`, `tie`, or the kind of an `Alert`. For trustees, `link` (add a link
-            from `Vote.issue_token` to the text), `removed`, or the step of a `RemoteDuty`. For voters, `invitation`,
-            `reminder`, `result-for-voters`, `loss`, `early-closing`, `cancelled`, `abandoned`, `proxy-recorded`,
-            `proxy-revoked`, or `proof-of-voting`: one voter has asked for it by email. Send its text unchanged, since a
-            signed note is in it, and keep no record of it, since it shows who has voted and when. If that voter has
-            no address, return without raising. Later releases may add kinds.
+            from `Vote.issue_token` to the text), `link-replaced`, `removed`, or the step of a `RemoteDuty`. For voters,
+            `invitation`, `reminder`, `result-for-voters`, `loss`, `early-closing`, `cancelled`, `abandoned`,
+            `proxy-recorded`, `proxy-revoked`, or `proof-of-voting`: one voter has asked for it by email. Send its text
+            unchanged, since a signed note is in it, and keep no record of it, since it shows who has voted and when.
+            If that voter has no address, return without raising. Later releases may add kinds.
         audience: Whom it is for.
         recipients: The ids of those trustees or voters, as in the key policy or on the roll; empty for the organiser.
         text: Plain text that names the vote.
@@ -115,6 +116,7 @@ class Message:
         cause: Of a failure. Failures with one cause are told once.
         accounts: Given only for people whom the vote no longer knows by their `recipients`.
         gap: As for `Alert`.
+        after: The keys of the messages that must be delivered first.
         wording: For voters, in place of `text`: returns the subject and the whole text, in the active language.
     """
 
@@ -128,6 +130,7 @@ class Message:
     accounts: tuple[str, ...] = ()
     gap: str = ""
     wording: Callable[[], tuple[str, str]] | None = None
+    after: tuple[str, ...] = ()
 
 
 UNDELIVERED: Final = Problem(

@@ -96,7 +96,8 @@ def must_wait_for_link(
     message: Message, snapshot: Snapshot, accounts: TrusteeAccounts, deliveries: StoredDeliveries
 ) -> bool:
     """Tell whether a message asks a trustee to open a link that the host has yet to send."""
-    if message.audience != "trustees" or message.kind in ("link", "removed") or snapshot.meeting != "online":
+    needs_no_link = message.kind in ("link", "link-replaced", "removed")
+    if message.audience != "trustees" or needs_no_link or snapshot.meeting != "online":
         return False
     person = snapshot.participants.get(message.recipients[0])
     if person is None or person.role != "trustee":

@@ -161,6 +161,8 @@ class _NotifyJob(MessageJob):
             call_notify(self._settings.notify, notification)
             return True
 
+        if any(key not in deliveries.told_keys() for key in message.after):
+            return False
         note_proxy_offer(deliveries, message)
         return stage.offer(message, deliveries, deliver)
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The organiser's request that a trustee be sent a new link.
 
-Whoever can edit that trustee's address would get the link, so the other trustees are told.
+Whoever can edit that trustee's address would get the link, so it waits until the other trustees are told.
 
 Spec: BBD-36
 """
@@ -51,11 +51,14 @@ def unsent_links(rows: VoteRows) -> set[str]:
     return {one for one, time in requests.items() if _key(one, time) not in deliveries.told_keys()}
 
 
-def new_link_messages(rows: VoteRows, status: ExchangeStatus) -> Iterator[Message]:
-    """Yield the news to the other trustees, and then the request to the host."""
+def new_link_messages(rows: VoteRows, status: ExchangeStatus, now: float) -> Iterator[Message]:
+    """Yield the news to the other trustees, and then the request to the host.
+
+    A request lapses with its pause. Each retry voids the trustee's link, even one that the operator has given since.
+    """
     trustees = {one.id: one.name for one in status.participants if one.role == "trustee"}
     for trustee, time in last_requests(rows).items():
-        if trustee not in trustees:
+        if trustee not in trustees or may_request(time, now):
             continue
         news = Phrase(
             "The organiser has asked for a new link for {name}. Check with them, by voice, that they wanted it and "
@@ -63,10 +66,10 @@ def new_link_messages(rows: VoteRows, status: ExchangeStatus) -> Iterator[Messag
             name=trustees[trustee],
         )
         key = _key(trustee, time)
-        for other in trustees:
-            if other != trustee:
-                yield Message(f"{key} {other}", "link-replaced", news, "trustees", (other,), is_event=True)
-        yield Message(key, "link", _LINK, "trustees", (trustee,), is_event=True)
+        notices = {f"{key} {other}": other for other in trustees if other != trustee}
+        for notice, other in notices.items():
+            yield Message(notice, "link-replaced", news, "trustees", (other,), is_event=True)
+        yield Message(key, "link", _LINK, "trustees", (trustee,), is_event=True, after=tuple(notices))
 
 
 def _key(trustee: str, time: int) -> str:

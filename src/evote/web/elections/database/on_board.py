@@ -191,7 +191,7 @@ class OnBoard(SealedStage):
 
     def messages(self, status: ExchangeStatus, _deliveries: StoredDeliveries) -> Iterator[Message]:
         """Yield what the organiser and the trustees must have been told."""
-        yield from new_link_messages(self.rows, status)
+        yield from new_link_messages(self.rows, status, self.votes.settings.clock())
         if not status.abandoned:  # or the organiser has given up on what was wrong
             yield from self._alerts(status)
             yield from self._duties(status)

@@ -14,8 +14,10 @@ from functools import cached_property
 from typing import Final, Literal, NamedTuple
 
 from evote._core.protocol.gap_answers import Gap
+from evote._core.record import paths
 from evote._core.record.amendments import CANCELLED, Amendment
 from evote._core.record.operations_audit_log import ABANDONED
+from evote.board.tables import RECORD
 from evote.languages import hour_in_words
 from evote.office.archive.hold import hold_in
 from evote.office.remote.saved_problems import Problem
@@ -62,7 +64,8 @@ class Overview:
         self.plan = stage.plan
         self.hours = (public or self.plan).timetable
         self.election_id = public.id.hex() if public else ""
-        self.suspended = public.in_force.suspended if public and status.stage == "voting" else frozenset()
+        is_open = status.stage == "voting" and self._now < self.hours.closes
+        self.suspended = public.in_force.suspended if public and is_open else frozenset()
         self.decision: Amendment | None = self._board.organiser.pending_decision() if self._board else None
         self.legal_hold = hold_in(stage.rows.private)
         self.is_file_closed = isinstance(stage, ClosedFile)
@@ -86,17 +89,21 @@ class Overview:
         return [one for one in status.participants if one.id in status.awaited and not status.abandoned]
 
     @property
-    def turn(self) -> Literal["organiser", "trustees", "voters", "site", ""]:
+    def turn(self) -> Literal["operator", "organiser", "trustees", "voters", "site", ""]:
         """Who must act for the vote to go on; "" if it is over, or only waits for its hour."""
         status = self.status
         if self.is_over:
             return ""
-        if self.is_held or self.ties or status.hold or status.paper == "awaited":
+        if holding := [alert for alert in status.alerts if alert.kind in _HOLDING_ALERTS]:
+            return "operator" if any(map(self.is_for_operator, holding)) else "organiser"
+        if status.hold or status.paper == "awaited":
+            return "operator"
+        if self.ties:
             return "organiser"
         if self.awaited:
             return "trustees"
-        if status.stage == "voting":
-            return "organiser" if self.suspended else "voters"
+        if status.stage == "voting" and self._now < self.hours.grace_ends:
+            return "operator" if self.suspended else "voters"
         return "" if status.alerts or status.stage == "scheduled" else "site"
 
     @cached_property
@@ -117,6 +124,11 @@ class Overview:
         scheduler = self._stage.votes.scheduler
         scheduler.set_clock()
         return scheduler.heartbeat.problems()
+
+    @property
+    def has_closing(self) -> bool:
+        """Whether there is a closing, without which the attendance list cannot be checked and printed."""
+        return RECORD + paths.CLOSE in self._stage.rows.public
 
     @property
     def form_token(self) -> str:
@@ -228,6 +240,14 @@ class Overview:
             yield Action("software")
         elif alert.kind == "lapsed" and status.stage == "voting":
             yield Action("extend")
+
+    def is_for_operator(self, alert: Alert) -> bool:
+        """Tell whether staff can do nothing about an alert. Only the operator may read a cause."""
+        if alert.kind == "gap":
+            return Action("gap", alert.gap) not in self.allowed
+        if alert.kind == "no-link":
+            return not self._stage.votes.settings.notify
+        return alert.kind in ("copy", "software") or bool(alert.detail())
 
     # What is allowed
 

@@ -200,7 +200,8 @@ class Preparation(Stage):
             yield from alert_messages(folder, status, now)
             yield from trustee_messages(folder, status, now)
 
-        return [*new_link_messages(self.rows, status), *self.prepare(lambda vote: list(read(vote)))]
+        new_links = new_link_messages(self.rows, status, self.votes.settings.clock())
+        return [*new_links, *self.prepare(lambda vote: list(read(vote)))]
 
     def offer(self, message: Message, deliveries: StoredDeliveries, deliver: Callable[[], bool]) -> bool:
         """Deliver a message, and note a request for a link."""

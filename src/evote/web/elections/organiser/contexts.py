@@ -22,6 +22,7 @@ from evote.web.elections.organiser.forms import BUTTONS
 
 _FOR_OPERATOR: Final = Phrase("Tell whoever runs this site: only they can deal with this.")
 _TURNS: Final[dict[str, Phrase | str]] = {
+    "operator": _FOR_OPERATOR,
     "organiser": Phrase("It is your turn."),
     "trustees": Phrase("It is the trustees' turn."),
     "voters": Phrase("It is the voters' turn."),
@@ -74,7 +75,7 @@ def list_row(votes: DatabaseVotes, name: str) -> ListRow:
         return ListRow(name, vote.title, [Phrase("This vote cannot be read."), _FOR_OPERATOR], (0, 0))
     number = len(overview.status.alerts)
     alerts = Phrase("{number} alert", "{number} alerts", number) if number else None
-    is_urgent = number or overview.turn == "organiser"
+    is_urgent = number or overview.turn in ("operator", "organiser")
     return ListRow(name, overview.plan.title, sentences, (0 if is_urgent else 1, entry.closes), alerts)
 
 
@@ -91,9 +92,10 @@ def overview_context(vote: DatabaseVote, overview: Overview, path: str) -> dict[
     def alerts() -> Iterator[Row]:
         # Never an alert's detail: it may name servers, or quote the address to which a reminder has failed.
         for alert in overview.status.alerts:
-            remedies = [*overview.remedies(alert)]
-            is_for_operator = remedies and remedies[0] not in overview.allowed and alert.kind != "no-link"
-            yield Row(alert.text, _FOR_OPERATOR if is_for_operator else "", buttons(remedies))
+            remedies = (
+                one for one in overview.remedies(alert) if one.name != "link"
+            )  # those are by the names
+            yield Row(alert.text, _FOR_OPERATOR if overview.is_for_operator(alert) else "", buttons(remedies))
         yield from (Row(problem.text, _FOR_OPERATOR) for problem in overview.scheduler_problems)
 
     def due() -> Iterator[Row]:
@@ -117,14 +119,14 @@ def overview_context(vote: DatabaseVote, overview: Overview, path: str) -> dict[
         [(f"{vote.url}results/", Phrase("Results"))] if minutes else []
     )
     documents += [(f"{vote.url}published/{file}", title) for file, title in minutes.items()]
-    waits_for_operator = overview.turn == "organiser" and not (overview.is_held or overview.ties)
+    turnout = Phrase("Online votes") if overview.plan.paper else Phrase("Turnout")
     return {
         "sentences": [*overview.sentences()],
-        "turn": _FOR_OPERATOR if waits_for_operator else _TURNS[overview.turn],
+        "turn": _TURNS[overview.turn],
         "alerts": [*alerts()],
         "due": [*due()],
         "sections": [
-            (Phrase("Turnout"), [Row(one.title, _turnout(one)) for one in overview.turnout]),
+            (turnout, [Row(one.title, _turnout(one)) for one in overview.turnout]),
             (Phrase("Messages to the voters"), mailings),
             (Phrase("Trustees"), trustees),
         ],
@@ -158,9 +160,14 @@ def _progress(overview: Overview, person: Participant) -> Iterator[Phrase]:
         yield Phrase("Is awaited.")
     else:
         yield Phrase("Has nothing to do now.")
-    if person.id in overview.unsent_links:
-        yield Phrase("A new link is waiting to be sent.")
-    elif time := overview.link_requests.get(person.id):
+    time = overview.link_requests.get(person.id)
+    if time and person.id in overview.unsent_links:
+        failed = Phrase(
+            "A new link was asked for on {time}, but could not be sent.", time=hour_in_words(time)
+        )
+        has_lapsed = Action("link", person.id) in overview.allowed
+        yield failed if has_lapsed else Phrase("A new link is waiting to be sent.")
+    elif time:
         yield Phrase("A new link was asked for on {time}.", time=hour_in_words(time))
     elif not person.has_token:
         yield Phrase("Has no link yet.")

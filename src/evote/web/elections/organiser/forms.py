@@ -9,6 +9,7 @@ from typing import BinaryIO, Final, Literal, NamedTuple
 
 from evote.errors import ParameterError, about_argument
 from evote.languages import display_zone, hour_in_words, zone_in_words
+from evote.office.remote.decisions import verify_texts
 from evote.office.wizard.typed_time import TimeReader
 from evote.phrases import Phrase
 from evote.web._hosting.contest_turnout import closing_warnings
@@ -168,7 +169,7 @@ def _lots(vote: DatabaseVote, overview: Overview, contest: str) -> Form:
     return Form([tie.title, text], [*names, witnesses, _IRREVERSIBLE], submit)
 
 
-def _attendance(vote: DatabaseVote, _overview: Overview, _subject: str) -> Form:
+def _attendance(vote: DatabaseVote, overview: Overview, _subject: str) -> Form:
     def submit(typed: Typed) -> Download:
         if typed["format"] == "csv":
             data = vote.export_attendance(reason=typed["reason"])
@@ -177,13 +178,14 @@ def _attendance(vote: DatabaseVote, _overview: Overview, _subject: str) -> Form:
         return Download(f"{vote.name}-attendance.{typed['format']}", BytesIO(data))
 
     text = Phrase("This list says who has voted. It is confidential, and each download is logged.")
-    formats = {"html": Phrase("To print and sign (web page)"), "csv": Phrase("For a spreadsheet (CSV)")}
+    formats = {"html": Phrase("To print and sign (web page)")} if overview.has_closing else {}
+    formats["csv"] = Phrase("For a spreadsheet (CSV)")
     return Form([text], [Field("format", Phrase("Format"), "radio", choices=formats), _REASON], submit)
 
 
 def _archive(vote: DatabaseVote, _overview: Overview, _subject: str) -> Form:
     def submit(typed: Typed) -> Download:
-        keepers = {typed[f"name-{number}"]: typed[f"code-{number}"] for number in (1, 2)}
+        keepers = {typed[f"name-{number}"].strip(): typed[f"code-{number}"] for number in (1, 2)}
         for number in (1, 2):
             if typed[f"code-{number}"] != typed[f"again-{number}"]:
                 raise ParameterError("The two codes differ.", argument=f"again-{number}")
@@ -236,7 +238,7 @@ FORMS: Final[dict[str, Callable[[DatabaseVote, Overview, str], Form]]] = {
 
 
 def verify_filled(form: Form, typed: Typed) -> None:
-    """Raise `ParameterError` for the first field that is empty, or has none of its choices."""
+    """Raise `ParameterError` for the first field that is empty, has none of its choices, or cannot be stored."""
     for field in form.fields:
         value = typed.get(field.name, "")
         if field.kind == "radio" and value not in field.choices:
@@ -245,3 +247,9 @@ def verify_filled(form: Form, typed: Typed) -> None:
             raise ParameterError("Tick this box to go on.", argument=field.name)
         if not value.strip():
             raise ParameterError("Fill this in.", argument=field.name)
+        if field.kind == "text":
+            try:
+                verify_texts(reason=value)
+            except ParameterError:
+                text = Phrase("This is too long, or has a character that is not allowed.")
+                raise ParameterError(text, argument=field.name) from None

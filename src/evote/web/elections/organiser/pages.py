@@ -34,7 +34,7 @@ from evote.web.file_response import OpenFileResponse
 
 _PATH: Final = re.compile(rf"/{FOLDER}/(?:([\w-]+)/(?:([a-z-]+)/(?:([\w.-]+)/)?)?)?")
 _ALL_VOTES: Final = Phrase("All votes")
-_STALE: Final = Phrase("This is not possible now, and nothing was changed. See below where the vote stands.")
+_STALE: Final = Phrase("This was done already, or could not be done now. See below where the vote stands.")
 
 
 class _Visit(Visit):
@@ -136,8 +136,11 @@ def _form_page(visit: _Visit, vote: DatabaseVote, action: Action) -> Response:
     try:
         verify_filled(form, typed)
         outcome = form.submit(typed)
-    except (ParameterError, StateError) as error:
+    except ParameterError as error:
         return _show_form(visit, vote, overview, action, form, typed, error)
+    except StateError as error:  # its text may name a call or a server
+        log_for_operator(f"An organiser's form for the vote {vote.name} has failed: {error}")
+        return _overview_page(visit, vote, _STALE)
     if isinstance(outcome, Download):
         headers = PAGE_HEADERS | {"Content-Disposition": f'attachment; filename="{outcome.name}"'}
         return OpenFileResponse(outcome.file, "application/octet-stream", headers)
@@ -152,7 +155,7 @@ def _show_form(
     action: Action,
     form: Form,
     typed: Typed | None = None,
-    error: ParameterError | StateError | None = None,
+    error: ParameterError | None = None,
 ) -> Response:
     context = {
         "form": form,
