@@ -23,7 +23,6 @@ from evote import verify_record
 from evote.errors import StateError
 from evote.frontend.files import load_snapshot, snapshot_election, write_durably
 from evote.manifest import KeyPolicy
-from evote.office import Exchange
 from evote.office.remote.host_key import HostKey
 from evote.office.remote.share_code import ShareCode
 from evote.office.remote.stored_state import server_key_folder
@@ -158,30 +157,19 @@ def test_server_held_key_comes_only_from_the_spare(outcome, tmp_path) -> None:
     assert code.in_clear() is None
 
 
-def test_restore_without_the_host_key_leaves_the_code_for_the_served_site(monkeypatch, tmp_path) -> None:
+def test_restore_without_the_old_host_key_is_refused_and_can_be_repeated(monkeypatch, tmp_path) -> None:
     hosted = HostedElection.create(tmp_path / "made", hosted_draft(KeyPolicy.server_held("The server")))
     machine = Machine(tmp_path, hosted.run_until("voting")).back_up()
-    with monkeypatch.context() as shell:
-        shell.delenv("EVOTE_KEY")
-        restored = machine.restore("halted", predicted=False)
-    code = ShareCode(server_key_folder(restored.folder))
-    assert code.in_clear()
-    Exchange(restored.folder, clock=restored.clock, key=HostKey.of()).advance()
-    assert code.find(HostKey.of())
+    shutil.rmtree(machine.old)
+    before = read_files(machine.spare)
+    for key in ("", secrets.token_hex(32)):
+        with monkeypatch.context() as shell:
+            shell.setenv("EVOTE_KEY", key)
+            machine.refuses("EVOTE_KEY")
+    assert read_files(machine.spare) == before
+    code = ShareCode(server_key_folder(machine.restore("halted", predicted=False).folder))
+    assert code.key_ids(HostKey.of())
     assert code.in_clear() is None
-
-
-def test_restore_under_another_host_key_needs_both_keys_once(monkeypatch, tmp_path) -> None:
-    hosted = HostedElection.create(tmp_path / "made", hosted_draft(KeyPolicy.server_held("The server")))
-    machine, other = Machine(tmp_path, hosted.run_until("voting")).back_up(), secrets.token_hex(32)
-    with monkeypatch.context() as shell:
-        shell.setenv("EVOTE_KEY", other)
-        restored = machine.restore("halted", predicted=False)
-    code, old = ShareCode(server_key_folder(restored.folder)), HostKey.of()
-    assert code.find(old) is None
-    both = HostKey.of(f"{old.to_secret_text()},{other}")
-    Exchange(restored.folder, clock=restored.clock, key=both).advance()
-    assert code.find(old)
 
 
 @pytest.mark.sample("closing")

@@ -10,9 +10,12 @@ from pathlib import Path
 import pytest
 
 from evote import KeyPolicy, ParameterError, StateError
+from evote.errors import CouldNotCheck
 from evote.office import Exchange
+from evote.office.remote.host_key import HostKey
 from evote.office.remote.share_code import ShareCode
 from evote.office.remote.stored_state import server_key_folder
+from evote.office.spare import attach_spare
 from evote.storage import read_files
 from evote.testing import Sandbox
 from evote.web import Elections
@@ -87,22 +90,98 @@ def test_new_key_does_not_reuse_a_code_that_was_stored_in_clear(tmp_path: Path, 
     assert stored.read(votes._votes.settings.key) != known
 
 
-def test_restore_needs_no_former_key_and_encrypts_the_code_again(tmp_path: Path, monkeypatch) -> None:
+@pytest.fixture
+def disks(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, object]:
+    """Open a vote with backups under `OLD`, and return the options that name its disks."""
     monkeypatch.setattr("os.sync", lambda: None)
     options = {"backup_to": tmp_path / "backups", "spare": tmp_path / "spare", "backup_key": BACKUP_KEY}
     for name in ("backups", "spare"):
         (tmp_path / name).mkdir()
     opened(tmp_path / "votes", key=OLD, **options)
-    code = next((tmp_path / "spare").rglob("code")).read_bytes()
-    assert not any(code in data for data in read_files(tmp_path / "votes").values())
-    shutil.rmtree(tmp_path / "votes")
-    with hosting(tmp_path / "new", key=NEW, **options) as host:
-        host.clock.now = OPENS + 120
+    return options
+
+
+def restore_and_count(root: Path, key: str | None, disks: dict[str, object]) -> None:
+    shutil.rmtree(root / "votes", ignore_errors=True)
+    with hosting(root / "new", key=key, **disks) as host:
+        host.clock.now = OPENS + 900
         assert host.votes.restore("agm") == "halted"
-        assert not any(code in data for data in read_files(tmp_path / "new").values())
         host.votes["agm"].continue_vote()
         host.count()
         assert host.votes["agm"].status().stage == "ended"
+
+
+def store_as_release_0_7(root: Path) -> Path:
+    """Put the code in clear into the recovery folder, and return its file."""
+    (private,) = (root / "votes").rglob("server-key")
+    (spare,) = (root / "spare").rglob("server-key")
+    for file in spare.glob("code*"):
+        file.unlink()
+    (spare / "code").write_bytes(ShareCode(private).read(HostKey.of(OLD)))
+    return spare / "code"
+
+
+def test_recovery_folder_lacks_the_code_in_clear(tmp_path: Path, disks) -> None:
+    code = ShareCode(next((tmp_path / "votes").rglob("server-key"))).read(HostKey.of(OLD))
+    assert not any(code in data for data in read_files(tmp_path).values())
+
+
+@pytest.mark.parametrize("key", [None, NEW], ids=["missing", "wrong"])
+def test_restore_without_the_key_is_refused_and_changes_nothing(tmp_path: Path, disks, key) -> None:
+    shutil.rmtree(tmp_path / "votes")
+    before = [read_files(tmp_path / name) for name in ("spare", "backups")]
+    with hosting(tmp_path / "new", key=key, **disks) as host:
+        host.clock.now = OPENS + 900
+        for options in ({}, {"dry_run": True}, {"accept_loss": True}):
+            with pytest.raises(CouldNotCheck) as refusal:
+                host.votes.restore("agm", **options)
+            assert (refusal.value.check, list(host.votes)) == ("RMT-28", [])
+    assert [read_files(tmp_path / name) for name in ("spare", "backups")] == before
+    restore_and_count(tmp_path, OLD, disks)
+
+
+def test_older_key_is_freed_once_the_recovery_folder_has_the_new_one(tmp_path: Path, disks, caplog) -> None:
+    (tmp_path / "spare").rename(tmp_path / "away")
+    with hosting(tmp_path / "votes", key=f"{NEW},{OLD}", **disks) as host:
+        host.at(OPENS + 60)
+        host.votes.tick()
+        assert "no longer needed" not in caplog.text
+        (tmp_path / "away").rename(tmp_path / "spare")
+        host.at(OPENS + 700)
+        host.votes.tick()
+        assert "no longer needed" in caplog.text
+    restore_and_count(tmp_path, NEW, disks)
+
+
+def test_clear_copy_of_an_earlier_release_is_replaced_only_under_the_right_key(tmp_path: Path, disks) -> None:
+    clear = store_as_release_0_7(tmp_path)
+    for key in (NEW, None, OLD):
+        assert clear.exists()
+        with hosting(tmp_path / "votes", key=key, **disks) as host:
+            host.at(OPENS + 60)
+    assert not clear.exists()
+    restore_and_count(tmp_path, OLD, disks)
+
+
+def test_clear_copy_of_an_earlier_release_is_bound_to_no_key_by_a_restore(tmp_path: Path, disks) -> None:
+    store_as_release_0_7(tmp_path)
+    shutil.rmtree(tmp_path / "votes")
+    with hosting(tmp_path / "new", key=NEW, **disks) as host:
+        host.clock.now = OPENS + 900
+        assert host.votes.restore("agm") == "halted"
+    with hosting(tmp_path / "new", key=OLD, **disks) as host:
+        host.clock.now = OPENS + 900
+        host.votes["agm"].continue_vote()
+        host.count()
+        assert host.votes["agm"].status().stage == "ended"
+
+
+def test_damaged_code_does_not_replace_the_recovery_folders_copy(tmp_path: Path, disks) -> None:
+    next((tmp_path / "votes").rglob("code.*")).write_bytes(b"damaged")
+    with hosting(tmp_path / "votes", key=OLD, **disks) as host:
+        host.at(OPENS + 60)
+        attach_spare(host.votes["agm"].office.folder, tmp_path / "spare", HostKey.of(OLD))
+    restore_and_count(tmp_path, OLD, disks)
 
 
 def test_real_vote_without_a_key_needs_trustees(tmp_path: Path) -> None:

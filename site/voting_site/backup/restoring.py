@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 import shlex
 from collections.abc import Callable, Iterable
-from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
@@ -17,9 +16,8 @@ from typing import Final
 from django.conf import settings
 from django.core.management import call_command
 
-from evote.errors import CouldNotCheck, EvoteError
+from evote.errors import EvoteError
 from evote.frontend.files import load_snapshot, remove_file
-from evote.office.remote.server_key import renew_code
 from evote.storage.files import is_file, is_folder
 from evote.web._hosting.backup.file import BackupError
 from evote.web._hosting.backup.survivors import STOPPED, was_continued
@@ -270,10 +268,6 @@ class Restoration:
         self.say(self._describe(election, outcome))
         if outcome == "unconfirmed" and not dry_run:  # the spare was still there for `verify_latest`
             raise BackupError(self._describe(election, outcome))
-        if not dry_run:
-            # An old folder's code may be under a key that this shell lacks. The served site raises any alert.
-            with suppress(CouldNotCheck):
-                renew_code(self.site / election.name, settings.HOST_KEY)
         if outcome in STOPPED:
             self._stopped.append(election.name)
         if self._ballots[election.name] > election.ballots:

@@ -60,12 +60,11 @@ def attach_spare(directory: Location, spare: Path, host_key: HostKey | None = No
 
     It works at any stage. Call it before each backup: it repairs a spare folder that was unmounted, and stops no cast
     if all is up to date. An election that is handed over, or cannot continue after a restore, is left alone.
-    `host_key`, by default `EVOTE_KEY`, opens the code of a server-held share.
+    `host_key`, by default `EVOTE_KEY`, checks the code of a server-held share before it replaces a copy.
 
     Raises:
         StorageError: The folder is not mounted, or cannot be written (BAK-1).
         StateError: It knows a later log (BAK-2).
-        CouldNotCheck: It lacks that code, which the key does not open (RMT-28).
     """
     host_key = HostKey.of(host_key)
     private, spare = private_folder(directory), Path(os.path.abspath(checked_path(spare)))  # noqa: PTH100 - keeps links
@@ -76,7 +75,7 @@ def attach_spare(directory: Location, spare: Path, host_key: HostKey | None = No
     ):
         return
     own = writable_spare(private)
-    if not (own and own.parent == spare and _is_up_to_date(own, private, host_key)):
+    if not (own and own.parent == spare and _is_up_to_date(own, private)):
         _update_spare(directory, spare, host_key)
     HighWaterMark(private).copy_to_spare()
     copy_key_changes(directory)
@@ -108,9 +107,9 @@ def _update_spare(directory: Location, spare: Path, host_key: HostKey) -> None:
             erase_spare(former)
 
 
-def _is_up_to_date(spare: Path, private: Location, host_key: HostKey) -> bool:
+def _is_up_to_date(spare: Path, private: Location) -> bool:
     is_same = all(read(spare) == read(private) for read in (read_log_head, slot_keys_in))
-    return is_same and is_in_spare(private, spare, host_key)
+    return is_same and is_in_spare(private, spare)
 
 
 def _subfolder(private: Location, spare: Path) -> Path:
@@ -143,7 +142,7 @@ def _update_keys(directory: Location, spare: Path, host_key: HostKey) -> None:
         SlotKeyFiles(spare).destroy()
     if server_key_names(private):
         folder = ElectionFolder(directory)
-        if not folder.is_sealed or holds_server_key(private, folder.election().keys):
+        if not folder.is_sealed or holds_server_key(private, folder.election().keys, host_key):
             copy_to_spare(private, spare, host_key)
     elif is_over:
         erase_server_key_in(spare)

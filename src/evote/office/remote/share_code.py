@@ -2,8 +2,8 @@
 """The code that opens a server-held share, as it is stored beside that share.
 
 - `code.ID` holds it encrypted under the host's key of that id. Older ones stay, for processes with an older key.
-- `code` holds it in clear: in a spare folder, on a host that needs no key, and as releases up to 0.6.0 stored it.
-- `restored-code` holds it in clear, from a restore until a process with a key has seen it.
+- `code` holds it in clear: on a host that needs no key, and as releases up to 0.6.0 stored it, or 0.7.0 in a spare
+  folder. A restore by 0.7.0 named it `restored-code`.
 
 Each pass of the scheduler opens the code, and raises an alert if it cannot; an open vote still takes ballots. If only
 an older key opens it, the pass adds a copy under the first key.
@@ -19,17 +19,15 @@ from typing import Final
 from evote._core.crypto.key_wrapping import WrappingKey
 from evote.errors import CouldNotCheck, StateError
 from evote.office.remote.host_key import HostKey
-from evote.office.remote.stored_shares import erase_files
 from evote.phrases import Phrase
 from evote.storage.file_location_type import Location
 from evote.storage.files import entries_of, read_bounded, write_durably
 
-CLEAR: Final = "code"
-RESTORED: Final = "restored-code"
 WRONG_KEY: Final = Phrase(
     "The server cannot open this vote's key, so it can neither sign nor count. Whoever runs it must set EVOTE_KEY "
     "to its former value, or add that value after a comma, and restart it."
 )
+_CLEAR: Final = frozenset({"code", "restored-code"})
 _ENCRYPTED: Final = re.compile(r"code\.[0-9a-f]{16}")
 _PURPOSE: Final = b"evote/server-key/code"
 _MAX_BYTES: Final = 1024
@@ -47,11 +45,11 @@ def missing_key_error() -> StateError:
 
 def is_code(name: str) -> bool:
     """Tell whether a file of this name holds the code, in any form."""
-    return name in (CLEAR, RESTORED) or bool(_ENCRYPTED.fullmatch(name))
+    return name in _CLEAR or bool(_ENCRYPTED.fullmatch(name))
 
 
 def _name_under(key: WrappingKey) -> str:
-    return f"{CLEAR}.{key.id}"
+    return f"code.{key.id}"
 
 
 class ShareCode:
@@ -66,7 +64,7 @@ class ShareCode:
 
     def in_clear(self) -> bytes | None:
         """Return the code if the folder alone gives it."""
-        for name in sorted(self.names() & {CLEAR, RESTORED}, reverse=True):
+        for name in sorted(self.names() & _CLEAR, reverse=True):
             return read_bounded(self._folder / name, _MAX_BYTES)
         return None
 
@@ -86,6 +84,10 @@ class ShareCode:
         """Return the ids of those of the host's keys under which the code is stored."""
         return {key.id for key in host_key.keys if self._under(key)}
 
+    def needs_other_key(self, host_key: HostKey) -> bool:
+        """Tell whether only a key that the host lacks could open it. If it has them all, the code is damaged."""
+        return self.find(host_key) is None and bool(self.names() - set(map(_name_under, host_key.keys)))
+
     def read(self, host_key: HostKey) -> bytes:
         """Return the code, or raise `CouldNotCheck`."""
         if (code := self.find(host_key)) is None:
@@ -93,15 +95,13 @@ class ShareCode:
         return code
 
     def write(self, code: bytes, host_key: HostKey) -> None:
-        """Store the code under the newest key, and erase it in clear. Without a key, store it in clear."""
+        """Store the code under the newest key. Without a key, store it in clear."""
         if not host_key.keys:
             if not self.names():
-                write_durably(self._folder / CLEAR, code, mode=0o600)
+                write_durably(self._folder / "code", code, mode=0o600)
             return
         newest = host_key.keys[0]
         write_durably(self._folder / _name_under(newest), newest.encrypt(code, _PURPOSE), mode=0o600)
-        present = {entry.name for entry in entries_of(self._folder)}
-        erase_files(self._folder, keep=present - {CLEAR, RESTORED})
 
     def is_outdated(self, host_key: HostKey) -> bool:
         """Tell whether the code has yet to be stored under the newest key."""
@@ -109,7 +109,7 @@ class ShareCode:
         if not (host_key.keys and names):
             return False
         # Encrypting what was stored in clear would hide from `check` that earlier copies of the folder hold it.
-        return RESTORED in names or (CLEAR not in names and self._under(host_key.keys[0]) is None)
+        return not names & _CLEAR and self._under(host_key.keys[0]) is None
 
     def renew(self, host_key: HostKey) -> None:
         """Store the code under the newest key if that is due, and raise `CouldNotCheck` if no key opens it."""

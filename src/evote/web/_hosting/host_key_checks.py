@@ -6,12 +6,13 @@ Spec: RMT-28
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Collection, Container, Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 from evote.errors import EvoteError
 from evote.office.remote.host_key import HostKey
+from evote.office.remote.server_key import is_spare_code_outdated
 from evote.office.remote.share_code import WRONG_KEY, ShareCode
 from evote.office.remote.stored_state import lock_path, server_key_folder
 from evote.phrases import Phrase
@@ -47,12 +48,13 @@ def wrong_key_warnings(folder: Path, host_key: HostKey) -> Iterator[Phrase]:
                 code.renew(host_key)
 
 
-def are_older_keys_unused(folders: Iterable[Path], host_key: HostKey) -> bool:
+def are_older_keys_unused(folders: Collection[Path], host_key: HostKey) -> bool:
     """Tell whether the host has several keys, and may be told that the first is enough for all these votes."""
     if len(host_key.keys) > 1:
         with suppress(EvoteError, OSError):  # a vote that cannot be read may need any of them
             codes = [ShareCode(server_key_folder(folder)) for folder in folders]
-            if not any(code.is_outdated(host_key) for code in codes):
+            is_outdated = any(code.is_outdated(host_key) for code in codes)
+            if not (is_outdated or any(map(is_spare_code_outdated, folders))):
                 return are_others_older(host_key, [ids for code in codes if (ids := code.key_ids(host_key))])
     return False
 

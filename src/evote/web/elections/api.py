@@ -360,7 +360,8 @@ class Elections:
         Raises:
             StateError: It needs `accept_loss`, no backup can be used, a newer one is better, or the vote was running
                 elsewhere less than two minutes ago. Nothing was changed.
-            CouldNotCheck: The spare folder, a disk or a database cannot be reached.
+            CouldNotCheck: The spare folder, a disk or a database cannot be reached, or the server holds the vote's key
+                and `EVOTE_KEY` is not the old machine's.
         """
         return self._in_folder("restore").restore(name, file, dry_run=dry_run, accept_loss=accept_loss)
 

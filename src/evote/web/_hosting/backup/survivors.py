@@ -20,6 +20,7 @@ from typing import Final, Literal, NamedTuple
 from evote._internal.clock import Clock, system_clock
 from evote.errors import REFUSALS, CouldNotCheck, EvoteError
 from evote.office.box.election_phase import Phase, phase_of
+from evote.office.remote.host_key import HostKey
 from evote.office.restore import CONTINUING, restore_election
 from evote.office.restore_sources import (
     count_lost_ballots,
@@ -58,12 +59,14 @@ class Survivors:
         named: Those that the operator relies on.
         found: Other old folders. Each may be an earlier copy, so it can stop a vote, but not vouch for one.
         assume_latest: As in `restore_election`.
+        host_key: Likewise.
     """
 
     named: Sequence[Path] = ()
     found: Sequence[Path] = ()
     assume_latest: bool = False
     clock: Clock = system_clock
+    host_key: HostKey | None = None
 
     @property
     def readable(self) -> list[Path]:
@@ -86,7 +89,13 @@ class Survivors:
 
     def _apply(self, folder: Path, time: int, sources: Sequence[Path], *, dry_run: bool) -> Decision:
         apply = partial(
-            restore_election, folder, sources, backup_time=time, dry_run=dry_run, clock=self.clock
+            restore_election,
+            folder,
+            sources,
+            backup_time=time,
+            dry_run=dry_run,
+            host_key=self.host_key,
+            clock=self.clock,
         )
         try:
             return Decision(apply())

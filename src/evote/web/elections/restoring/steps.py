@@ -19,7 +19,6 @@ from evote.office.box.election_phase import Phase, phase_of
 from evote.office.box.stores.database_locations import database_owner_id
 from evote.office.box.stores.surviving_tables import set_store_aside
 from evote.office.election_snapshot import load_snapshot
-from evote.office.remote.server_key import renew_code
 from evote.office.remote.stored_state import make_private_folder
 from evote.office.restore import CONTINUING, mark_read_only
 from evote.phrases import Joined, Phrase
@@ -147,7 +146,12 @@ class VoteRestore:
     def _survivors(self, replaced: Path | None) -> Survivors:
         """Return the spare and the old folders. The one that is being replaced can stand in for the spare."""
         named = filter(None, (self._settings.spare, replaced))
-        return Survivors([*named], [*old_folders(self._settings, self._name)], clock=self._settings.clock)
+        return Survivors(
+            [*named],
+            [*old_folders(self._settings, self._name)],
+            clock=self._settings.clock,
+            host_key=self._settings.key,
+        )
 
     def _plan(self, *, dry_run: bool) -> Plan:
         survivors = self._survivors(self._folder if self._accept_loss else None)
@@ -198,9 +202,6 @@ class VoteRestore:
         outcome, doubt = survivors.apply_table(self._restored, time, dry_run=False)
         if outcome == "unconfirmed":  # the spare has gone since the plan was made
             raise CouldNotCheck("{text}", text=doubt, check="BAK-4")
-        # An old folder's code may be under a former key. The scheduler raises the alert.
-        with suppress(CouldNotCheck):
-            renew_code(self._restored, self._settings.key)
         return "draft" if outcome == "sealed-since" else outcome
 
     def _put_in_place(self) -> None:
