@@ -27,7 +27,7 @@ import evote
 from evote.cli import main
 
 MAIN_API = tomllib.loads(Path(__file__).with_name("main_api.toml").read_text(encoding="utf-8"))
-MODULES = ("evote.frontend.files",)
+MODULES = ("evote.frontend.files", "evote.web.django_admin")
 """The public modules that do not stand at the top."""
 FIVE_PACKAGES = ("evote.keys", "evote.ballot", "evote.board", "evote.tally", "evote.verify")
 """The packages to start from, in the order of an election."""

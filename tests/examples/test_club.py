@@ -8,7 +8,7 @@ import re
 import warnings
 from collections.abc import Iterator
 from contextlib import ExitStack, suppress
-from datetime import timedelta
+from datetime import datetime, timedelta
 from importlib import import_module
 from pathlib import Path
 from types import ModuleType
@@ -18,18 +18,21 @@ from zoneinfo import ZoneInfo
 
 import django.test
 import pytest
+from django.apps import apps
 from django.db import OperationalError, transaction
 
-from evote import Choice, ParameterError, PublicElection, Slot, encrypt_ballot
+from evote import Choice, ParameterError, PublicElection, Slot, StateError, encrypt_ballot
 from evote.errors import CouldNotCheck
 from evote.manifest import Contest
 from evote.testing import Sandbox
 from support.club_example import club_in_django, imported_voting
+from support.guide_blocks import DOCS, block
 
 with warnings.catch_warnings():
     warnings.filterwarnings("ignore", "Using `httpx`")  # Starlette prefers a fork, and works with both
     from fastapi.testclient import TestClient
 
+DAY = timedelta(days=1)
 FRAMEWORKS = ("flask", "django", "fastapi")
 COUNCIL = Contest.of_lists("Council", {"Blue": ["Ann"], "Green": ["Ben"]}, seats=1)
 
@@ -126,47 +129,103 @@ def test_setting_that_needs_a_folder_is_refused_on_an_address(tmp_path) -> None:
         pass
 
 
+class Admin:
+    """The secretary's browser in Django's admin."""
+
+    ADD, CHANGE, DELETE = (f"/admin/club_votes/vote/{page}/" for page in ("add", "agm/change", "agm/delete"))
+
+    def __init__(self, client, now: datetime, zone: str) -> None:
+        self.client, self.zone = client, ZoneInfo(zone)
+        self.good = {"name": "agm", "title": "<b>Board</b>", "candidates": "Ann\r\n\r\nBen", "seats": 1}
+        self.good |= {"opens": now + DAY, "closes": now + 2 * DAY}
+        sign_in(client, "1")
+
+    def save(self, address: str = ADD, **changes: object):
+        fields = self.good | changes
+        for name in ("opens", "closes"):
+            local = fields.pop(name).astimezone(self.zone)
+            fields |= {f"{name}_0": local.date(), f"{name}_1": local.time()}
+        return submit(self.client, address, **fields)
+
+    def save_despite_warnings(self, address: str = ADD, **changes: object):
+        response = self.save(address, **changes)
+        if warned := re.findall(r'name="evote_warned" value="(\w+)"', response.text):
+            return self.save(address, evote_warned=warned[0], **changes)
+        return response
+
+    def faulty_fields(self, **changes: object) -> list[str]:
+        return re.findall(r'id="id_(\w+)_error"', self.save(**changes).text)
+
+
+@pytest.fixture
+def admin(voting, sandbox, client) -> Admin:
+    return Admin(client, sandbox.now, voting.club.ZONE)
+
+
 @pytest.mark.parametrize("framework", ["django"])
 def test_admin_shows_each_error_beside_its_field_and_creates_and_corrects_a_vote(
-    voting, sandbox, client
+    voting, sandbox, admin
 ) -> None:
-    day, add = timedelta(days=1), "/admin/club_votes/vote/add/"
-    good = {"name": "agm", "title": "<b>Board</b>", "candidates": "Ann\r\n\r\nBen", "seats": 1}
-    good |= {"opens": sandbox.now + day, "closes": sandbox.now + 2 * day}
-
-    def save(address: str, **changes: object):
-        fields = good | changes
-        for name in ("opens", "closes"):
-            local = fields.pop(name).astimezone(ZoneInfo(voting.club.ZONE))
-            fields |= {f"{name}_0": local.date(), f"{name}_1": local.time()}
-        return submit(client, address, **fields)
-
-    def faulty_fields(**changes: object) -> list[str]:
-        return re.findall(r'id="id_(\w+)_error"', save(add, **changes).text)
-
-    sign_in(client, "2")
-    assert client.get(add).status_code == 302
-    sign_in(client, "1")
     mistakes = [
         ("name", {"name": "AGM"}),
         ("title", {"title": "long" * 1000}),
         ("candidates", {"candidates": "Ann\r\nB\u202een"}),
         ("seats", {"seats": 10**30}),
         ("closes", {"closes": sandbox.now}),
-        ("closes", {"opens": sandbox.now - 2 * day, "closes": sandbox.now - day}),
+        ("closes", {"opens": sandbox.now - 2 * DAY, "closes": sandbox.now - DAY}),
+        ("opens", {"opens": sandbox.now - DAY}),  # these two are warnings
+        ("closes", {"closes": sandbox.now + 3650 * DAY}),
     ]
-    assert [faulty_fields(**changes) for _, changes in mistakes] == [[field] for field, _ in mistakes]
+    assert [admin.faulty_fields(**changes) for _, changes in mistakes] == [[field] for field, _ in mistakes]
     assert list(voting.votes) == []
 
-    assert save(add).status_code == 302
-    assert faulty_fields() == ["name"]
-    assert save("/admin/club_votes/vote/agm/change/", candidates="Anne\nBen").status_code == 302
+    assert admin.save_despite_warnings(closes=sandbox.now + 400 * DAY).status_code == 302
+    assert admin.faulty_fields() == ["name"]
+    voting.club.TRUSTEES["3"] = "Cy Lamb"
+    assert admin.save_despite_warnings(admin.CHANGE, candidates="Anne\nBen").status_code == 302
     assert "Anne" in voting.votes["agm"].draft.to_bytes().decode()
-    assert 'href="/votes/_organiser/agm/"' in client.get("/admin/club_votes/vote/agm/change/").text
-    assert "&lt;b&gt;Board" in client.get("/").text
+    voting.club.TRUSTEES["4"] = "Di Li"
+    assert admin.save_despite_warnings(admin.CHANGE).status_code == 200
+    assert '/votes/_organiser/agm/"' in admin.client.get(admin.CHANGE).text
+    assert "&lt;b&gt;Board" in admin.client.get("/").text
     voting.club.names_by_id = lambda: {"7": "A later member"}
-    sign_in(client, "7")
-    assert "You are not on the roll." in client.get("/").text
+    sign_in(admin.client, "7")
+    assert "You are not on the roll." in admin.client.get("/").text
+    assert admin.client.get(admin.ADD).status_code == 302
+
+
+@pytest.mark.parametrize("framework", ["django"])
+def test_admin_deletes_a_vote_only_until_it_opens(voting, sandbox, admin) -> None:
+    admin.save_despite_warnings()
+    assert admin.DELETE in admin.client.get(admin.CHANGE).text
+    assert submit(admin.client, admin.DELETE).status_code == 302
+    assert list(voting.votes) == []
+    admin.save_despite_warnings()
+    sandbox.open("agm")
+    assert admin.DELETE not in admin.client.get(admin.CHANGE).text
+
+
+@pytest.mark.parametrize("framework", ["django"])
+def test_admin_answers_a_save_that_fails_after_its_review_and_keeps_no_row(voting, admin) -> None:
+    with patch.object(voting.votes, "create", side_effect=StateError("The name is taken.")):
+        listed = admin.client.get(admin.save_despite_warnings()["Location"]).text
+    assert ("The name is taken." in listed, "0 votes" in listed) == (True, True)
+
+
+@pytest.mark.parametrize("framework", ["django"])
+@pytest.mark.usefixtures("client")
+def test_guides_admin_makes_a_draft_without_errors(voting, sandbox) -> None:
+    names: dict = {}
+    with patch("django.contrib.admin.register", lambda _: lambda admin: admin):
+        exec(block(DOCS / "embed.md", "(VoteAdmin)").replace("from .models", "from club_votes.models"), names)
+    trustees = apps.get_model("auth.Group").objects.create(name="Trustees")
+    for number in range(12):
+        user = names["User"].objects.create(username=number, first_name=f"Member {number}")
+        user.groups.set([trustees] * (number < 3))
+    admin = names["OurVoteAdmin"](names["Vote"], None)
+    data = {"name": "agm", "title": "Board", "candidates": "Ann\nBen", "seats": 1}
+    data |= {"opens": sandbox.now + DAY, "closes": sandbox.now + 2 * DAY}
+    assert voting.votes.review("agm", admin.draft(data), voters=admin.voters(data)).errors == ()
 
 
 @pytest.mark.parametrize("framework", FRAMEWORKS)

@@ -46,7 +46,7 @@ from support.waiting import wait_until
 
 GUIDE = DOCS / "embed.md"
 URL = "http://localhost:8000/votes"
-CREATE = block(GUIDE, "real_draft(")
+CREATE = block(GUIDE, "draft = real_draft(")
 TRUSTEES = re.search(r"policy=KeyPolicy.of\(.*\)", CREATE)[0]
 SERVER_HELD = re.search(r"write `(policy=.*?)`", GUIDE.read_text())[1]
 
@@ -93,8 +93,8 @@ def cast(client, name: str, election_id: str, contest: str, choice: Choice) -> N
 def test_guide_quotes_the_examples_mounts() -> None:
     for name in ("flask", "fastapi"):
         assert (CLUB / f"{name}_site.py").read_text().partition("# The votes\n")[2] in blocks(GUIDE)
-    assert (CLUB / "club_votes/admin.py").read_text().partition('"""\n\n')[2] == block(GUIDE, "ModelAdmin")
-    assert len(blocks(GUIDE)) == 14  # a new block needs a test
+    assert (CLUB / "club_votes/models.py").read_text().endswith(block(GUIDE, "models.Model"))
+    assert len(blocks(GUIDE)) == 15  # a new block needs a test
 
 
 def test_guide_and_example_need_nothing_below_a_vote() -> None:
@@ -333,7 +333,9 @@ def test_guide_and_example_have_no_type_error(checker: str, tmp_path: Path) -> N
     site = shutil.copytree(CLUB, tmp_path / "club")
     program, *others = blocks(GUIDE)
     (site / "guides_voting.py").write_text(program)
-    others.remove(block(GUIDE, "ModelAdmin"))
+    others = [
+        one for one in others if "VoteAdmin" not in one and "models.Model" not in one
+    ]  # of an application
     session = [one for one in others if "authenticate=" not in one or "django" in one]
     (site / "guide.py").write_text("\n".join(["from django_site import urlpatterns", *session]))
     if checker == "mypy":

@@ -93,6 +93,7 @@ def club_in_django(folder: Path) -> Iterator[None]:
                 FORM_RENDERER=global_settings.FORM_RENDERER,
             )
         )
+        apps.get_model("contenttypes.ContentType").objects.clear_cache()  # of another test's database
         with connection.schema_editor() as editor:
             for model in (apps.get_model("admin.LogEntry"), apps.get_model("club_votes.Vote")):
                 editor.create_model(model)

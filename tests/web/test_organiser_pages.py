@@ -89,7 +89,7 @@ def test_staff_take_a_vote_from_a_tie_to_its_closed_file(host, tmp_path) -> None
     assert "are erased" in host.text()
     assert host.offered() == []
     host.votes.tick()
-    assert "Council election The vote is over." in host.text("")
+    assert "Council election agm The vote is over." in host.text("")
 
 
 def test_server_held_key_extends_closes_and_cancels_at_once(host) -> None:
@@ -156,6 +156,22 @@ def test_buttons_invite_remind_and_announce_once(host) -> None:
     host.decide("result/")
     host.votes.tick()
     assert Counter(host.kinds("voters")) == {"invitation": 4, "reminder": 3, "result-for-voters": 4}
+
+
+def test_extension_allows_another_reminder_at_once(host) -> None:
+    host.open()
+    host.decide("reminder/")
+    host.votes.tick()
+    assert ("reminder/" in host.offered(), "Another is possible" in host.text()) == (False, True)
+    host.decide("extend/", closes=typed_time(CLOSES + HOUR), reason="A strike.")
+    host.decide("reminder/")
+
+
+def test_vote_that_has_missed_its_hours_says_so(host) -> None:
+    host.create()
+    assert "The vote is being prepared." in host.text()
+    host.at(CLOSES + 1)
+    assert "Give it new hours. It is your turn." in host.text()
 
 
 def test_reminder_that_fails_names_nobody(tmp_path) -> None:

@@ -22,7 +22,7 @@ from evote.phrases import Joined, Phrase, Translated
 from evote.storage.election.acts_awaiting_signatures import amendment_name
 from evote.storage.file_location_type import Location
 
-_YEAR: Final = 366 * 86_400
+YEAR: Final = 366 * 86_400
 
 
 class _PublishedTexts(Part):
@@ -54,7 +54,7 @@ def verify_extension(hours: Timetable, now: float, closes: int) -> None:
         raise StateError("The closing time has passed; it can no longer be postponed.", check="AMD-1")
     if closes <= hours.closes:
         raise ParameterError("Choose a time after the present closing.", check="AMD-1", argument="closes")
-    if closes - hours.opens > _YEAR:
+    if closes - hours.opens > YEAR:
         raise ParameterError("The vote would last more than a year. Check the year.", argument="closes")
 
 

@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Final
 
 from evote.errors import REFUSALS, EvoteError
 from evote.languages import translate
-from evote.notices import collect_notices
+from evote.notices import collect_notices, notice
+from evote.office.remote.decisions import YEAR
 from evote.office.remote.snapshot import Snapshot
 from evote.office.remote.submission import report_findings, set_up_failures
 from evote.office.review.checklist import check_and_review
@@ -46,7 +47,7 @@ class FieldMessage:
 
     Attributes:
         field: What to correct. Of `create` or `change`: `name`, `voters`, `attachments`, `prepare` or `reason`. Of
-            `real_draft`: `contests`, `origin`, `closes` or `policy`; and `draft` for anything else in it. Of
+            `real_draft`: `contests`, `origin`, `opens`, `closes` or `policy`; and `draft` for anything else in it. Of
             `Elections`: `key`, `url` or `backups`. Show one that your form lacks at its top.
         text: Plain sentences. They may name voters, so do not log them.
     """
@@ -111,8 +112,14 @@ class Reviewer:
                 finish_setup(vote, prepare, submit=False)
             with self.about("attachments"):
                 verify_attachments_given(vote.office)
+            hours = vote.office.draft.timetable
             with self.about("closes"):
                 verify_future_closing(vote.office)
+                if hours.closes - hours.opens > YEAR:
+                    notice("The vote would last more than a year. Check the year.")
+            with self.about("opens"):
+                if hours.opens <= vote.office.clock():
+                    notice("The opening time has passed. Once the vote has opened, nothing can be corrected.")
             self._check_set_up(vote)
             if self.errors:
                 raise _Refused

@@ -62,6 +62,7 @@ class Request(NamedTuple):
     election: str
     occasion: list[str]
     is_update: bool
+    closes: int
 
     @property
     def message(self) -> Message:
@@ -140,10 +141,15 @@ def _state_of(
     return "failing" if progress.failed or (saved and saved.failure and not progress.position) else "sending"
 
 
-def _is_repeated(name: str, last: Mailing, now: float) -> bool:
-    if name == "reminder" and last.asked:
-        return last.state == "sending" or now < last.asked.timestamp() + _REMINDER_SECONDS
-    return bool(last.state)
+def _is_repeated(stage: Stage, request: Request, state: str) -> bool:
+    if request.name != "reminder":
+        return bool(state)
+    is_recent = stage.votes.settings.clock() < request.time + _REMINDER_SECONDS
+    return state == "sending" or (is_recent and request.closes == _closes(stage))  # an extension is news
+
+
+def _closes(stage: Stage) -> int:
+    return sealed_board(stage).sealed().public.timetable.closes
 
 
 def mailings_of(stage: Stage) -> dict[str, Mailing]:
@@ -160,7 +166,7 @@ def mailings_of(stage: Stage) -> dict[str, Mailing]:
             _verify_allowed(stage, name)
         except StateError:
             return last
-        can_send = bool(settings.notify) and not _is_repeated(name, last, settings.clock())
+        can_send = bool(settings.notify) and not (request and _is_repeated(stage, request, last.state))
         return Mailing(can_send, last.asked, last.state)
 
     with one_page():
@@ -182,7 +188,7 @@ def ask_for(stage: Stage, name: str) -> bool:
     with stage.rows.locked():
         if read_requests(stage).get(name) != last:  # another worker was first
             return False
-        request = Request(name, key, now, election, occasion, is_update)
+        request = Request(name, key, now, election, occasion, is_update, _closes(stage))
         stage.rows.plain[_ROWS + name] = json.dumps(request).encode()
         stage.rows.wake()
     return True

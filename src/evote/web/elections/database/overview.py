@@ -35,7 +35,7 @@ from evote.web.elections.database.stage import Stage
 from evote.web.elections.lots import Tie, describe_tie
 
 _BEFORE_THE_SEAL: Final = ("preparation", "key", "drill", "ready", "seal")
-_BEFORE_THE_OPENING: Final = (*_BEFORE_THE_SEAL, "opening", "scheduled")
+BEFORE_THE_OPENING: Final = (*_BEFORE_THE_SEAL, "opening", "scheduled")
 _AFTER_THE_CLOSING: Final = ("decryption", "tie", "minutes", "ended", "cancelled")
 _HOLDING_ALERTS: Final = ("gap", "cancel-only", "copy")
 
@@ -77,7 +77,7 @@ class Overview:
     @cached_property
     def turnout(self) -> list[ContestTurnout]:
         """By contest, from the opening on. Until the closing it is for the committee alone (WEB-5)."""
-        has_none = self.status.stage in (*_BEFORE_THE_OPENING, "cancelled") or self.status.abandoned
+        has_none = self.status.stage in (*BEFORE_THE_OPENING, "cancelled") or self.status.abandoned
         if has_none or not self.served:
             return []
         return contest_turnout(self.served.manifest, self.served.box.turnout())
@@ -98,13 +98,17 @@ class Overview:
             return "operator" if any(map(self.is_for_operator, holding)) else "organiser"
         if status.hold or status.paper == "awaited":
             return "operator"
-        if self.ties:
+        if self.ties or self._is_missed:
             return "organiser"
         if self.awaited:
             return "trustees"
         if status.stage == "voting" and self._now < self.hours.grace_ends:
             return "operator" if self.suspended else "voters"
         return "" if status.alerts or status.stage == "scheduled" else "site"
+
+    @property
+    def _is_missed(self) -> bool:
+        return self.status.stage in BEFORE_THE_OPENING and self._now >= self.hours.closes
 
     @cached_property
     def last_signatures_end(self) -> int | None:
@@ -150,9 +154,9 @@ class Overview:
         status, hours = self.status, self.hours
         yield from self._stage_sentences()
         if not self.is_over:
-            if status.stage in _BEFORE_THE_OPENING:
+            if status.stage in BEFORE_THE_OPENING:
                 yield Phrase("The vote opens {time}.", time=hour_in_words(hours.opens))
-            if status.stage in _BEFORE_THE_OPENING or (status.stage == "voting" and self._now < hours.closes):
+            if status.stage in BEFORE_THE_OPENING or (status.stage == "voting" and self._now < hours.closes):
                 yield Phrase("The vote closes {time}.", time=hour_in_words(hours.closes))
         if self.decision and self.decision.change.what == "hours":
             time = hour_in_words(self.decision.change.closes)
@@ -179,13 +183,17 @@ class Overview:
         status = self.status
         if status.abandoned:
             yield ABANDONED.filled(reason=status.abandoned)
+        elif self._is_missed:
+            yield Phrase("The closing time has passed before the vote could open. Give it new hours.")
         elif status.stage == "voting":
             yield from self._voting_sentences()
         elif status.stage == "cancelled":
             yield CANCELLED
         elif status.paper == "awaited":
             yield Phrase("No paper count has been entered.")
-        elif status.stage in ("preparation", "ready"):
+        elif status.stage in ("preparation", "ready") or (
+            status.server_held and status.stage in _BEFORE_THE_SEAL
+        ):
             yield Phrase("The vote is being prepared.")
         elif status.stage in STAGE_TEXTS:
             yield STAGE_TEXTS[status.stage]

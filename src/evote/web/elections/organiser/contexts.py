@@ -35,7 +35,7 @@ _MAILINGS: Final = {
     "result": Phrase("Result"),
 }
 _DELIVERIES: Final = {
-    "": Phrase("Asked for on {time}, but stopped or out of date. Not everybody may have it."),
+    "": Phrase("Asked for on {time}, but since stopped, or outdated by a change of the vote."),
     "sending": Phrase("Asked for on {time}. It is being sent."),
     "failing": Phrase("Asked for on {time}. Some messages could not be sent; the server keeps trying."),
     "sent": Phrase("Asked for on {time}, and sent."),
@@ -106,7 +106,7 @@ def overview_context(vote: DatabaseVote, overview: Overview, path: str) -> dict[
                 yield Row(Phrase("Make the archive, unless you have:"), "", buttons([action]))
 
     mailings = [
-        Row(_MAILINGS[name], _delivery(mailing), named(name))
+        Row(_MAILINGS[name], _delivery(name, mailing, overview), named(name))
         for name, mailing in overview.mailings.items()
         if mailing.asked or mailing.can_send
     ]
@@ -139,10 +139,13 @@ def overview_context(vote: DatabaseVote, overview: Overview, path: str) -> dict[
     }
 
 
-def _delivery(mailing: Mailing) -> Phrase:
+def _delivery(name: str, mailing: Mailing, overview: Overview) -> Phrase:
     if not mailing.asked:
         return Phrase("Not sent.")
-    return _DELIVERIES[mailing.state].filled(time=hour_in_words(int(mailing.asked.timestamp())))
+    text = _DELIVERIES[mailing.state].filled(time=hour_in_words(int(mailing.asked.timestamp())))
+    if name == "reminder" and overview.turn == "voters" and not mailing.can_send:
+        return Joined(" ", [text, Phrase("Another is possible four hours later, or after an extension.")])
+    return text
 
 
 def _turnout(row: ContestTurnout) -> Phrase:

@@ -180,7 +180,8 @@ def _attendance(vote: DatabaseVote, overview: Overview, _subject: str) -> Form:
     text = Phrase("This list says who has voted. It is confidential, and each download is logged.")
     formats = {"html": Phrase("To print and sign (web page)")} if overview.has_closing else {}
     formats["csv"] = Phrase("For a spreadsheet (CSV)")
-    return Form([text], [Field("format", Phrase("Format"), "radio", choices=formats), _REASON], submit)
+    reason = _REASON._replace(hint=Phrase("It goes into the log of operations, so name no voter."))
+    return Form([text], [Field("format", Phrase("Format"), "radio", choices=formats), reason], submit)
 
 
 def _archive(vote: DatabaseVote, _overview: Overview, _subject: str) -> Form:

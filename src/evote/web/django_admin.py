@@ -1,0 +1,157 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`VoteAdmin`: creating and correcting the votes of `Elections` in Django's admin. It needs Django."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from hashlib import sha256
+from typing import Any, ClassVar, cast
+
+from django import forms
+from django.contrib import admin, messages
+from django.db import IntegrityError
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
+from django.urls import reverse
+from django.utils.translation import get_language
+
+from evote._core.manifest.draft import Draft
+from evote._core.manifest.trustee_threshold_policy import KeyPolicy
+from evote.errors import REFUSALS, EvoteError
+from evote.languages import translate
+from evote.phrases import Phrase
+from evote.web.elections.api import Elections
+from evote.web.elections.database.overview import BEFORE_THE_OPENING
+from evote.web.elections.organiser.access import FOLDER
+from evote.web.elections.review import FieldMessage, Review
+
+__all__ = ["VoteAdmin"]
+
+
+class _VoteForm(forms.ModelForm):  # type: ignore[type-arg]
+    evote_warned = forms.CharField(required=False, widget=forms.HiddenInput)
+    vote_admin: VoteAdmin
+
+    def clean(self) -> None:
+        super().clean()
+        if self.errors:
+            return
+        review = self._review()
+        # Once saved, a vote may open at once, so a warning must come before. It stops the form only once.
+        digest = sha256(repr(review.warnings).encode()).hexdigest()
+        is_news = review.warnings and self.cleaned_data["evote_warned"] != digest
+        for found in review.errors or (review.warnings if is_news else ()):
+            field = self.vote_admin.field_of.get(found.field, found.field)
+            self.add_error(field if field in self.fields else None, found.text)
+        if is_news and not review.errors:
+            self.add_error(
+                None, _say(Phrase("These are only warnings. If all is as you want it, save again."))
+            )
+            data = cast("QueryDict", self.data).copy()
+            data[self.add_prefix("evote_warned")] = digest
+            self.data = data
+
+    def _review(self) -> Review:
+        owner, is_new = self.vote_admin, not self.instance.pk
+        data = {**vars(self.instance), **self.cleaned_data}  # the name is read-only in a correction
+        name = data[self.instance._meta.pk.name]  # noqa: SLF001 - Django's public API
+        try:
+            draft = owner.draft(data)
+            self.arguments: dict[str, Any] = {"draft": draft, "voters": owner.voters(data)}
+        except REFUSALS as error:
+            return Review((FieldMessage(error.argument, _say(error.phrase)),), ())
+        if is_new:
+            return owner.votes.review(name, language=_language(), **self.arguments)
+        vote = owner.votes[name]
+        # The key is bound to the trustees' names as they were. To correct one must not block every other correction.
+        if _without_names(draft.policy) == _without_names(policy := vote.draft.policy):
+            self.arguments["draft"] = draft.replace(policy=policy)
+        self.arguments["reason"] = translate(draft.languages[0], Phrase("A correction by the organiser."))
+        return vote.review_change(language=_language(), **self.arguments)
+
+
+def _without_names(policy: KeyPolicy) -> list[object]:
+    return [(group.threshold, [member.id for member in group.members]) for group in policy.groups]
+
+
+def _language() -> str:
+    return (get_language() or "en").partition("-")[0]
+
+
+def _say(text: Phrase) -> str:
+    return translate(_language(), text)
+
+
+class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
+    """The admin of a model of yours that holds what staff type. Its primary key, a slug, is the vote's name.
+
+    Saving creates the vote, or corrects its ballot and roll until it opens. Errors appear beside their fields, and
+    warnings need a second save. A vote can be deleted until it opens. "View on site" leads to its organiser's page.
+    Set `votes`, and define `draft` and `voters`. Both get the form's values, by the name of each field.
+
+    Attributes:
+        field_of: Your field for each `FieldMessage.field` or argument of another name. The rest appear at the top.
+    """
+
+    votes: ClassVar[Elections]
+    field_of: ClassVar[Mapping[str, str]] = {
+        "origin": "name",
+        "contests": "candidates",
+        "names": "candidates",
+    }
+    form = _VoteForm
+
+    def draft(self, data: Mapping[str, Any]) -> Draft:
+        """Return the vote's draft. A refusal that it raises is shown in the form."""
+        raise NotImplementedError
+
+    def voters(self, data: Mapping[str, Any]) -> Mapping[Any, str] | Iterable[Mapping[str, object]]:
+        """Return the roll, as a dict or a list. It is read at each save, and at no other time."""
+        raise NotImplementedError
+
+    def get_form(self, request: HttpRequest, obj: Any = None, change: bool = False, **options: Any) -> Any:
+        """Give the form this admin."""
+        form: Any = super().get_form(request, obj, change, **options)
+        form.vote_admin = self  # Django makes a new class for each request
+        return form
+
+    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> list[str]:
+        """Add the name of an existing vote."""
+        return [*super().get_readonly_fields(request, obj), *([self.opts.pk.name] if obj else [])]
+
+    def view_on_site(self, obj: Any) -> str:
+        """Return the address of the organiser's page."""
+        return f"{self.votes._votes.settings.url}/{FOLDER}/{obj.pk}/"  # noqa: SLF001 - of this package
+
+    def save_model(self, request: HttpRequest, obj: Any, form: _VoteForm, change: bool) -> None:
+        """Save the model first, since only that is undone if the other fails."""
+        super().save_model(request, obj, form, change)
+        if change:
+            self.votes[obj.pk].change(**form.arguments)
+        else:
+            self.votes.create(obj.pk, **form.arguments)
+
+    def changeform_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:
+        """Answer a save that fails after its review, such as the second of a double click."""
+        try:
+            response: HttpResponse = super().changeform_view(request, *arguments, **options)
+        except (IntegrityError, *REFUSALS) as error:
+            if isinstance(error, IntegrityError) and request.POST.get(self.opts.pk.name) not in self.votes:
+                raise
+            cause = error.phrase if isinstance(error, EvoteError) else Phrase("This vote exists already.")
+            self.message_user(request, _say(cause), messages.ERROR)
+            page = f"{self.admin_site.name}:{self.opts.app_label}_{self.opts.model_name}_changelist"
+            return HttpResponseRedirect(reverse(page))
+        return response
+
+    def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        """Allow it for one vote at a time, and not once ballots may have been cast."""
+        if obj is None or not super().has_delete_permission(request, obj):
+            return False
+        return obj.pk not in self.votes or self.votes[obj.pk].status().stage in BEFORE_THE_OPENING
+
+    def delete_model(self, request: HttpRequest, obj: Any) -> None:
+        """Delete the vote too."""
+        name = obj.pk
+        super().delete_model(request, obj)
+        if name in self.votes:
+            self.votes.delete(name)
