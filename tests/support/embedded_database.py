@@ -41,7 +41,7 @@ class DatabaseHost(Host):
 
     def create(self, name: str = "agm", draft=None, members: dict = MEMBERS, **options: Any) -> Vote:
         vote = self.votes.create(name, draft or hosted_draft(SERVER_HELD), voters=members, **options)
-        self.votes._votes.note_served()  # as the first visit would
+        self.votes._votes.note_served("")  # as the first visit would
         return vote
 
     def stage(self, name: str = "agm"):

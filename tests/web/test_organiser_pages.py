@@ -59,6 +59,7 @@ def test_staff_take_a_vote_from_a_tie_to_its_closed_file(host, tmp_path) -> None
 
     host.at(GRACE_ENDS + 1)
     assert "It is your turn." in host.text("")
+    assert host.told[-1].text.endswith(f"Lots must be drawn.\n\n{host.url}{ROOT}agm/")
     lots = {"place-together": "2", "place-renewal": "2", "witnesses": "Ann\r\nBen"}
     assert "a different number, from 1 to 2" in text_of(host.submit("lots/council/", **lots))
     host.decide("lots/council/", **lots | {"place-renewal": "1"})
@@ -324,6 +325,13 @@ def test_stopped_scheduler_is_shown(host) -> None:
     assert "scheduler" not in host.text()
     host.clock.now += 301
     assert "The scheduler is not running" in host.text()
+
+
+def test_scheduler_that_began_before_the_first_vote_is_not_called_stopped(host) -> None:
+    (scheduler := host.another()).votes.tick()
+    host.create()
+    scheduler.votes.tick()
+    assert "scheduler" not in host.text()
 
 
 def test_pages_are_in_french_or_else_in_english(tmp_path) -> None:

@@ -21,8 +21,8 @@ from evote.languages import translate
 from evote.phrases import Phrase
 from evote.web.elections.api import Elections
 from evote.web.elections.database.overview import BEFORE_THE_OPENING
-from evote.web.elections.organiser.access import FOLDER
 from evote.web.elections.review import FieldMessage, Review
+from evote.web.elections.site_settings import ORGANISER
 
 __all__ = ["VoteAdmin"]
 
@@ -120,7 +120,7 @@ class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
 
     def view_on_site(self, obj: Any) -> str:
         """Return the address of the organiser's page."""
-        return f"{self.votes._votes.settings.url}/{FOLDER}/{obj.pk}/"  # noqa: SLF001 - of this package
+        return f"{self.votes._votes.settings.url}/{ORGANISER}/{obj.pk}/"  # noqa: SLF001 - of this package
 
     def save_model(self, request: HttpRequest, obj: Any, form: _VoteForm, change: bool) -> None:
         """Save the model first, since only that is undone if the other fails."""

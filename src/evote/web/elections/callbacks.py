@@ -99,8 +99,9 @@ def make_notification(
     message: Message,
     message_id: str,
     read_accounts: Callable[[], TrusteeAccounts],
+    page: str = "",
 ) -> Notification:
-    """Word a message of the vote `name` for the host."""
+    """Word a message of the vote `name` for the host. `page` is the organiser's, if there is one."""
     accounts = message.accounts or message.recipients
     if message.audience == "trustees" and not message.accounts:
         accounts = tuple(map(read_accounts().host_id_of, message.recipients))
@@ -110,10 +111,14 @@ def make_notification(
             subject, text = message.wording()
     else:
         language = _language_for(settings, accounts, LANGUAGES)
-        sentences = with_remedy(message.kind, message.text, name, message.gap)
+        is_for_staff = page and message.kind in ("tie", "late")  # the page shows all that the call would
+        sentences = (
+            message.text if is_for_staff else with_remedy(message.kind, message.text, name, message.gap)
+        )
         subject, text = title, f"{title}\n\n{translate(language, sentences)}"
         if message.kind == "failure":  # the cause may name files and servers, so it stays out of mail
             text += " " + translate(language, Phrase("To see it, call {call}.", call="votes.check()"))
+        text += f"\n\n{page}" if page else ""
     subject = " ".join(subject.splitlines())
     return Notification(
         message_id,

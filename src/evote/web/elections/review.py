@@ -139,7 +139,7 @@ class Reviewer:
         covered = {field for field, _ in blocking} - {"draft"}
         self.errors = [*(error for error in self.errors if error[0] not in covered), *blocking]
         for finding in findings:
-            if not (finding.blocks and failures):
+            if not (finding.blocks and failures) and finding.kind != "past-closing":  # that is an error above
                 with self.about(_field_of(finding)):
                     report_findings(Snapshot(office.folder, office.clock()), [finding])
 

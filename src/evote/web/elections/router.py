@@ -30,7 +30,7 @@ from evote.web.elections.mounted_election import VOTER, MountedElection
 from evote.web.elections.organiser.access import GRANTED
 from evote.web.elections.organiser.pages import organiser_page
 from evote.web.elections.public_requests import PublicRequests
-from evote.web.elections.site_settings import STATIC, is_name
+from evote.web.elections.site_settings import ORGANISER, STATIC, is_name
 from evote.web.elections.visit import PAGE_HEADERS, Visit
 from evote.web.elections.votes import OVERDUE_SECONDS, Votes
 from evote.web.errors import AnotherOrigin, NotFound, Unavailable, error_response
@@ -89,7 +89,7 @@ class Router:
         self._votes = votes
         self._settings = votes.settings
         self._public_requests = PublicRequests(votes)
-        self._next_note = 0.0
+        self._next_notes: dict[str, float] = {}
         self._threads = CapacityLimiter(
             _THREADS
         )  # of its own, so that a vote that hangs leaves the host its threads
@@ -97,10 +97,8 @@ class Router:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Answer a request."""
         name, slash, page = scope["path"].removeprefix("/").partition("/")
-        if (is_name(name) or scope.get(GRANTED)) and time.monotonic() >= self._next_note:
-            self._next_note = time.monotonic() + _NOTE_SECONDS
-            if not await run_sync(self._votes.note_served, limiter=self._threads):
-                self._next_note = 0.0
+        if is_name(name) or scope.get(GRANTED):
+            await self._note_served(ORGANISER if name == ORGANISER else "")
         is_private = GRANTED in scope or is_personal(scope["path"])
         app: ASGIApp
         if name == STATIC:
@@ -124,6 +122,12 @@ class Router:
         else:
             app = ResponseGuard(BodyLimits(partial(self._serve, self._page), _BODY_SECONDS))
         await app(scope, receive, send)
+
+    async def _note_served(self, folder: str) -> None:
+        if time.monotonic() >= self._next_notes.get(folder, 0):
+            self._next_notes[folder] = time.monotonic() + _NOTE_SECONDS
+            if not await run_sync(self._votes.note_served, folder, limiter=self._threads):
+                self._next_notes[folder] = 0
 
     def _served(self, name: str, scope: Scope) -> MountedElection | None:
         if served := self._votes.served(name):

@@ -28,6 +28,8 @@ if TYPE_CHECKING:
 _NAME: Final = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
 STATIC: Final = "_static"
 """The folder of scripts and styles. No vote can have this name."""
+ORGANISER: Final = "_organiser"
+"""Likewise that of the organiser's pages."""
 
 
 def is_name(name: object) -> TypeGuard[str]:

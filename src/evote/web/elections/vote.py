@@ -110,7 +110,7 @@ class Vote(Exchange):
 
     @property
     def election_id(self) -> str:
-        """The id to announce to voters, which `evote verify` prints. A `change` leads to a new one.
+        """The id to announce to voters, which `evote verify` prints. A `change` can lead to a new one.
 
         Raises:
             TooEarly: The scheduler has not sealed the vote yet.
@@ -185,8 +185,8 @@ class Vote(Exchange):
 
         Under the same key policy, the trustees keep their key, but sign again. Under another they make a new one, and
         any who are removed are notified. A refused change alters nothing. If the call is interrupted, repeat it: the
-        vote may not open until then. In a database, the key policy and the mode cannot change, and corrected names
-        and proxies need no new seal.
+        vote may not open until then. In a database, the key policy and the mode cannot change, and voters' corrected
+        names and proxies need no new seal.
 
         Args:
             draft: It inherits the lots drawn for the same lists, the proxy limit unless it has one, and an extension

@@ -69,8 +69,8 @@ class Votes(ABC):
     def note_waiting(self, name: str) -> None:
         """Learn that a visitor waits for a step of this vote."""
 
-    def note_served(self) -> bool:
-        """Learn that requests reach this process; False if that is to be repeated at the next. It never raises."""
+    def note_served(self, folder: str) -> bool:  # noqa: ARG002
+        """Learn that requests reach `url`, and a folder below it; False if that is to be repeated. It never raises."""
         return True
 
     def is_halted(self, name: str) -> bool:  # noqa: ARG002

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Callable
 from contextlib import suppress
 from hashlib import sha256
@@ -134,10 +135,18 @@ class RowHeartbeat(Heartbeat):
     def __init__(self, votes: DatabaseVotes, clock: Clock) -> None:
         super().__init__(None, clock)
         self._votes = votes
+        self._has_row = False
+
+    def beat(self) -> None:
+        """Note that the scheduler runs; at once when the first vote has made the table."""
+        if not self._has_row:
+            self._last = -math.inf
+        super().beat()
 
     def _write(self, data: bytes) -> None:
         if not (database := self._votes.database()):
             return
+        self._has_row = True
         settings, table = self._votes.settings, SqlTable(database, "", "clock")
         callbacks = [name for name in ("notify", "on_change") if getattr(settings, name)]
         beat = Beat(int(data), [key.id for key in settings.key.keys], callbacks, settings.url)

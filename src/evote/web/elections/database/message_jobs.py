@@ -32,6 +32,7 @@ from evote.web.elections.database.job_rows import REPORTED, RowDeliveries
 from evote.web.elections.database.mailing_round import MailingRound
 from evote.web.elections.database.on_board import OnBoard
 from evote.web.elections.database.proof_rows import ProofRows
+from evote.web.elections.database.served_url import organiser_page
 from evote.web.elections.database.stage import FOR_CHECK, Stage
 from evote.web.elections.proof_by_mail import ProofSender
 from evote.web.elections.report_job import BaseReportJob
@@ -155,8 +156,9 @@ class _NotifyJob(MessageJob):
     ) -> bool | None:
         def deliver() -> bool:
             title = self._titles.get(stage.name, stage.name)
+            page = organiser_page(stage) if message.audience == "organiser" else ""
             notification = make_notification(
-                self._settings, stage.name, title, message, message_id, lambda: stage.accounts
+                self._settings, stage.name, title, message, message_id, lambda: stage.accounts, page
             )
             call_notify(self._settings.notify, notification)
             return True

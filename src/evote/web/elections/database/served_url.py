@@ -4,13 +4,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import suppress
 from hashlib import sha256
 from typing import Final
 
+from evote.errors import EvoteError
 from evote.phrases import Phrase
 from evote.storage.sql_board.database import Database
 from evote.storage.sql_board.table import SqlTable
 from evote.web.elections.database.stage import Stage
+from evote.web.elections.site_settings import ORGANISER
 
 EXPECTS_NOTE: Final = "expects-served"
 """A row of each new vote. One of release 0.7.0 lacks it, and may have been served by workers that left no note."""
@@ -27,6 +30,15 @@ def note_served(database: Database, url: str) -> None:
     if row not in table:
         with database.begin(takes_lock=False):  # of two at once, one may fail
             table.insert(row, b"")
+
+
+def organiser_page(stage: Stage) -> str:
+    """Return the address of a vote's page for staff, once any has been served: only the workers know of the pages."""
+    url = f"{stage.votes.settings.url}/{ORGANISER}"
+    table, row = _place(stage.rows.database, url)
+    with suppress(EvoteError):  # the organiser is told of that very failure
+        return f"{url}/{stage.name}/" if row in table else ""
+    return ""
 
 
 def unserved_sentences(stage: Stage) -> Iterator[Phrase]:

@@ -263,12 +263,13 @@ class DatabaseVotes(Votes):
         apps = self._trustee_apps
         return apps.get(name) or apps.setdefault(name, shared_trustee_app(VoteExchange(self, name)))
 
-    def note_served(self) -> bool:
+    def note_served(self, folder: str) -> bool:
         """Note it in the database, once that has a vote."""
         with suppress(EvoteError):  # the request meets the same failure
             if not (database := self.database()):
                 return False
-            served_url.note_served(database, self.settings.url)
+            for url in (self.settings.url, f"{self.settings.url}/{folder}".rstrip("/")):
+                served_url.note_served(database, url)
         return True
 
     def note_waiting(self, name: str) -> None:

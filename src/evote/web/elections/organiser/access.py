@@ -11,10 +11,9 @@ from typing import Any, Final, NamedTuple
 
 from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.web._hosting.served_election import ELECTION_FAILURES
+from evote.web.elections.site_settings import ORGANISER
 from evote.web.elections.votes import Votes
 
-FOLDER: Final = "_organiser"
-"""The pages' folder below `url`. No vote can have this name."""
 GRANTED: Final = "evote.granted"
 """In a request's scope, the names of the votes that it may organise, or None if that could not be found out."""
 
@@ -27,7 +26,7 @@ class Organisers(NamedTuple):
 
     def ask(self, request: object, path: str) -> dict[str, object] | None:
         """Return the host's answer for each vote that a page shows. It is asked only about votes that exist."""
-        name = path.removeprefix(f"/{FOLDER}").lstrip("/").partition("/")[0]
+        name = path.removeprefix(f"/{ORGANISER}").lstrip("/").partition("/")[0]
         try:
             votes = self.votes()
             names = [name] * votes.has(name) if name else votes.names()
@@ -39,7 +38,7 @@ class Organisers(NamedTuple):
 
 def is_for_organiser(path: str) -> bool:
     """Tell whether a path below `url` is one of these pages."""
-    return path.removeprefix("/").partition("/")[0] == FOLDER
+    return path.removeprefix("/").partition("/")[0] == ORGANISER
 
 
 def granted(answers: Mapping[str, object] | None) -> list[str] | None:

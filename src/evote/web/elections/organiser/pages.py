@@ -25,14 +25,15 @@ from evote.web.elections import pages
 from evote.web.elections.database.overview import Action, Overview
 from evote.web.elections.database.vote import DatabaseVote
 from evote.web.elections.database.votes import DatabaseVotes
-from evote.web.elections.organiser.access import FOLDER, GRANTED
+from evote.web.elections.organiser.access import GRANTED
 from evote.web.elections.organiser.contexts import list_row, overview_context
 from evote.web.elections.organiser.forms import BUTTONS, FORMS, Download, Form, Typed, verify_filled
+from evote.web.elections.site_settings import ORGANISER
 from evote.web.elections.visit import CSRF_FIELD, PAGE_HEADERS, Visit
 from evote.web.elections.votes import Votes
 from evote.web.file_response import OpenFileResponse
 
-_PATH: Final = re.compile(rf"/{FOLDER}/(?:([\w-]+)/(?:([a-z-]+)/(?:([\w.-]+)/)?)?)?")
+_PATH: Final = re.compile(rf"/{ORGANISER}/(?:([\w-]+)/(?:([a-z-]+)/(?:([\w.-]+)/)?)?)?")
 _ALL_VOTES: Final = Phrase("All votes")
 _STALE: Final = Phrase("This was done already, or could not be done now. See below where the vote stands.")
 
@@ -46,7 +47,7 @@ class _Visit(Visit):
 
     @property
     def root(self) -> str:
-        return f"{self.settings.path}/{FOLDER}/"
+        return f"{self.settings.path}/{ORGANISER}/"
 
     def screen(self, name: str, title: Phrase | str, context: dict[str, Any], status: int = 200) -> Response:
         frame = {"is_organiser": True, "heading": translated(Phrase("Organiser")), "say": _say}
