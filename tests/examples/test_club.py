@@ -202,14 +202,32 @@ def test_admin_deletes_a_vote_only_until_it_opens(voting, sandbox, admin) -> Non
     assert list(voting.votes) == []
     admin.save_despite_warnings()
     sandbox.open("agm")
-    assert admin.DELETE not in admin.client.get(admin.CHANGE).text
+    page = admin.client.get(admin.CHANGE).text
+    assert (admin.DELETE in page, 'name="_save"' in page) == (False, False)
 
 
 @pytest.mark.parametrize("framework", ["django"])
-def test_admin_answers_a_save_that_fails_after_its_review_and_keeps_no_row(voting, admin) -> None:
-    with patch.object(voting.votes, "create", side_effect=StateError("The name is taken.")):
+@pytest.mark.parametrize(
+    "failure", [StateError("The name is taken."), OperationalError("database is locked")]
+)
+def test_admin_answers_a_save_that_fails_after_its_review_and_keeps_no_row(voting, admin, failure) -> None:
+    with patch.object(voting.votes, "create", side_effect=failure):
         listed = admin.client.get(admin.save_despite_warnings()["Location"]).text
-    assert ("The name is taken." in listed, "0 votes" in listed) == (True, True)
+    assert ('class="error"' in listed, "0 votes" in listed) == (True, True)
+
+
+@pytest.mark.parametrize("framework", ["django"])
+def test_admin_shows_an_extension_and_asks_to_look_at_the_invitation(voting, sandbox, admin) -> None:
+    with patch.object(voting.KeyPolicy, "of", return_value=voting.KeyPolicy.server_held("The club")):
+        admin.save_despite_warnings()
+        voting.votes.tick()
+        voting.votes["agm"].extend_vote(sandbox.now + 300 * DAY, reason="A holiday.")
+        assert str((sandbox.now + 300 * DAY).astimezone(admin.zone).day) in re.findall(
+            r"\d+", re.search(r'readonly">([^<]*)<a', admin.client.get(admin.CHANGE).text)[1]
+        )
+        voting.votes["agm"].invite()
+        saved = admin.save_despite_warnings(admin.CHANGE, candidates="Anne\nBen")
+    assert 'class="warning"' in admin.client.get(saved["Location"]).text
 
 
 @pytest.mark.parametrize("framework", ["django"])

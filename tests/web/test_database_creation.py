@@ -137,6 +137,9 @@ def test_every_public_member_of_a_vote_knows_its_database(host) -> None:
         "accept_rare_weights",
         "state_of",
         "export_results",
+        "invite",
+        "remind",
+        "announce_result",
     }
     inherited = {name for name in dir(vote) if not name.startswith("_")} - vars(type(vote)).keys()
     assert inherited == shared | {"STATION"}

@@ -3,21 +3,23 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Iterable, Mapping
 from hashlib import sha256
 from typing import Any, ClassVar, cast
 
 from django import forms
 from django.contrib import admin, messages
-from django.db import IntegrityError
+from django.db import DatabaseError
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
 from django.urls import reverse
+from django.utils.html import format_html
 from django.utils.translation import get_language
 
 from evote._core.manifest.draft import Draft
 from evote._core.manifest.trustee_threshold_policy import KeyPolicy
-from evote.errors import REFUSALS, EvoteError
-from evote.languages import translate
+from evote.errors import REFUSALS
+from evote.languages import hour_in_words, translate, using_zone
 from evote.phrases import Phrase
 from evote.web.elections.api import Elections
 from evote.web.elections.database.overview import BEFORE_THE_OPENING
@@ -25,6 +27,7 @@ from evote.web.elections.review import FieldMessage, Review
 from evote.web.elections.site_settings import ORGANISER
 
 __all__ = ["VoteAdmin"]
+log = logging.getLogger("evote.web")
 
 
 class _VoteForm(forms.ModelForm):  # type: ignore[type-arg]
@@ -115,8 +118,20 @@ class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
         return form
 
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> list[str]:
-        """Add the name of an existing vote."""
-        return [*super().get_readonly_fields(request, obj), *([self.opts.pk.name] if obj else [])]
+        """Add the name of an existing vote, and where it stands."""
+        return [*super().get_readonly_fields(request, obj), *([self.opts.pk.name, "vote"] if obj else [])]
+
+    def vote(self, obj: Any) -> str:
+        """Show the closing time in force, which an extension makes differ from the model's."""
+        if obj.pk not in self.votes:
+            return "-"
+        with using_zone(self.votes._votes.settings.zone.key):  # noqa: SLF001 - of this package
+            time = hour_in_words(int(self.votes[obj.pk].closes.timestamp()))
+        closes, link = (
+            Phrase("Closing time in force: {time}.", time=time),
+            Phrase("Open the organiser's page"),
+        )
+        return format_html('{} <a href="{}">{}</a>', _say(closes), self.view_on_site(obj), _say(link))
 
     def view_on_site(self, obj: Any) -> str:
         """Return the address of the organiser's page."""
@@ -127,6 +142,11 @@ class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
         super().save_model(request, obj, form, change)
         if change:
             self.votes[obj.pk].change(**form.arguments)
+            if self.votes[obj.pk].mailings()["invitation"].asked:
+                text = Phrase(
+                    "The voters were invited. See on the organiser's page whether to invite them again."
+                )
+                self.message_user(request, _say(text), messages.WARNING)
         else:
             self.votes.create(obj.pk, **form.arguments)
 
@@ -134,20 +154,28 @@ class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
         """Answer a save that fails after its review, such as the second of a double click."""
         try:
             response: HttpResponse = super().changeform_view(request, *arguments, **options)
-        except (IntegrityError, *REFUSALS) as error:
-            if isinstance(error, IntegrityError) and request.POST.get(self.opts.pk.name) not in self.votes:
-                raise
-            cause = error.phrase if isinstance(error, EvoteError) else Phrase("This vote exists already.")
-            self.message_user(request, _say(cause), messages.ERROR)
+        except (DatabaseError, *REFUSALS) as error:
+            log.warning("A vote could not be saved in the admin: %s", type(error).__name__)
+            cause = Phrase(
+                "This could not be saved, perhaps because it was sent twice. Look at the vote again."
+            )
+            self.message_user(request, _say(getattr(error, "phrase", cause)), messages.ERROR)
             page = f"{self.admin_site.name}:{self.opts.app_label}_{self.opts.model_name}_changelist"
             return HttpResponseRedirect(reverse(page))
         return response
 
+    def has_change_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        """Allow it until ballots may have been cast."""
+        return super().has_change_permission(request, obj) and (obj is None or self._is_unopened(obj.pk))
+
     def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        """Allow it for one vote at a time, and not once ballots may have been cast."""
+        """Likewise, and for one vote at a time."""
         if obj is None or not super().has_delete_permission(request, obj):
             return False
-        return obj.pk not in self.votes or self.votes[obj.pk].status().stage in BEFORE_THE_OPENING
+        return obj.pk not in self.votes or self._is_unopened(obj.pk)
+
+    def _is_unopened(self, name: str) -> bool:
+        return name in self.votes and self.votes[name].status().stage in BEFORE_THE_OPENING
 
     def delete_model(self, request: HttpRequest, obj: Any) -> None:
         """Delete the vote too."""
