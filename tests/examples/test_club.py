@@ -217,6 +217,35 @@ def test_admin_answers_a_save_that_fails_after_its_review_and_keeps_no_row(votin
 
 
 @pytest.mark.parametrize("framework", ["django"])
+def test_admin_with_its_own_fields_and_a_default_name_can_pass_a_warning(voting, sandbox, admin) -> None:
+    name = apps.get_model("club_votes.Vote")._meta.pk
+    with (
+        patch.object(import_module("club_votes.admin").ClubVoteAdmin, "fields", list(admin.good)),
+        patch.dict(vars(name), default="next", _get_default=lambda: "next"),
+    ):
+        assert admin.save_despite_warnings(closes=sandbox.now + 400 * DAY).status_code == 302
+        assert "/votes/_organiser/agm/" in admin.client.get(admin.CHANGE).text
+    assert list(voting.votes) == ["agm"]
+
+
+@pytest.mark.parametrize("framework", ["django"])
+def test_admin_creates_no_vote_if_its_related_rows_cannot_be_saved(voting, admin) -> None:
+    with patch("django.contrib.admin.ModelAdmin.save_related", side_effect=OperationalError("It is locked.")):
+        assert admin.save_despite_warnings().status_code == 302
+    assert list(voting.votes) == []
+
+
+@pytest.mark.parametrize("framework", ["django"])
+def test_admin_answers_while_the_votes_are_away_and_keeps_the_row(voting, admin) -> None:
+    admin.save_despite_warnings()
+    with patch.object(voting.votes, "delete", side_effect=CouldNotCheck("It is away.")):
+        listed = admin.client.get(submit(admin.client, admin.DELETE)["Location"]).text
+    assert ('class="error"' in listed, "1 vote" in listed, "It is away." in listed) == (True, True, False)
+    with patch("evote.storage.sql_board.database.Database.read", side_effect=CouldNotCheck("It is away.")):
+        assert 'class="error"' in admin.client.get(admin.client.get(admin.CHANGE)["Location"]).text
+
+
+@pytest.mark.parametrize("framework", ["django"])
 def test_admin_shows_an_extension_and_asks_to_look_at_the_invitation(voting, sandbox, admin) -> None:
     with patch.object(voting.KeyPolicy, "of", return_value=voting.KeyPolicy.server_held("The club")):
         admin.save_despite_warnings()

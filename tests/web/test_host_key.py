@@ -176,8 +176,10 @@ def test_clear_copy_of_an_earlier_release_is_bound_to_no_key_by_a_restore(tmp_pa
         assert host.votes["agm"].status().stage == "ended"
 
 
-def test_damaged_code_does_not_replace_the_recovery_folders_copy(tmp_path: Path, disks) -> None:
-    next((tmp_path / "votes").rglob("code.*")).write_bytes(b"damaged")
+@pytest.mark.parametrize("in_clear", [False, True])
+def test_damaged_code_does_not_replace_the_recovery_folders_copy(tmp_path: Path, disks, in_clear) -> None:
+    file = next((tmp_path / "votes").rglob("code.*"))
+    (file.rename(file.with_name("code")) if in_clear else file).write_bytes(b"damaged")
     with hosting(tmp_path / "votes", key=OLD, **disks) as host:
         host.at(OPENS + 60)
         attach_spare(host.votes["agm"].office.folder, tmp_path / "spare", HostKey.of(OLD))

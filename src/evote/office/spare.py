@@ -26,8 +26,8 @@ from evote.office.remote.seat import advance_lock
 from evote.office.remote.server_key import (
     copy_to_spare,
     erase_server_key_in,
-    holds_server_key,
     is_in_spare,
+    may_replace_spare_copy,
     server_key_names,
 )
 from evote.office.remote.stored_state import exchange_folder, make_private_folder
@@ -141,8 +141,7 @@ def _update_keys(directory: Location, spare: Path, host_key: HostKey) -> None:
     elif is_over or phase == Phase.CLOSED:
         SlotKeyFiles(spare).destroy()
     if server_key_names(private):
-        folder = ElectionFolder(directory)
-        if not folder.is_sealed or holds_server_key(private, folder.election().keys, host_key):
+        if may_replace_spare_copy(directory, host_key):
             copy_to_spare(private, spare, host_key)
     elif is_over:
         erase_server_key_in(spare)

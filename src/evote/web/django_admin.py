@@ -4,12 +4,13 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from hashlib import sha256
 from typing import Any, ClassVar, cast
 
 from django import forms
 from django.contrib import admin, messages
+from django.contrib.admin.utils import flatten_fieldsets
 from django.db import DatabaseError
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
 from django.urls import reverse
@@ -20,9 +21,12 @@ from evote._core.manifest.draft import Draft
 from evote._core.manifest.trustee_threshold_policy import KeyPolicy
 from evote.errors import REFUSALS
 from evote.languages import hour_in_words, translate, using_zone
+from evote.office.box.stores.throttled_problem_logging import log_for_operator
 from evote.phrases import Phrase
+from evote.web._hosting.served_election import ELECTION_FAILURES
 from evote.web.elections.api import Elections
 from evote.web.elections.database.overview import BEFORE_THE_OPENING
+from evote.web.elections.organiser.pages import SERVER_PROBLEM
 from evote.web.elections.review import FieldMessage, Review
 from evote.web.elections.site_settings import ORGANISER
 
@@ -54,7 +58,7 @@ class _VoteForm(forms.ModelForm):  # type: ignore[type-arg]
             self.data = data
 
     def _review(self) -> Review:
-        owner, is_new = self.vote_admin, not self.instance.pk
+        owner, is_new = self.vote_admin, self.instance._state.adding  # noqa: SLF001 - Django's public API
         data = {**vars(self.instance), **self.cleaned_data}  # the name is read-only in a correction
         name = data[self.instance._meta.pk.name]  # noqa: SLF001 - Django's public API
         try:
@@ -90,6 +94,7 @@ class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
     Saving creates the vote, or corrects its ballot and roll until it opens. Errors appear beside their fields, and
     warnings need a second save. A vote can be deleted until it opens. "View on site" leads to its organiser's page.
     Set `votes`, and define `draft` and `voters`. Both get the form's values, by the name of each field.
+    Only this form keeps row and vote together, so set neither `form` nor `list_editable`, and let no deletion cascade.
 
     Attributes:
         field_of: Your field for each `FieldMessage.field` or argument of another name. The rest appear at the top.
@@ -117,6 +122,13 @@ class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
         form.vote_admin = self  # Django makes a new class for each request
         return form
 
+    def get_fieldsets(self, request: HttpRequest, obj: Any = None) -> Any:
+        """Add what your `fields` or `fieldsets` lack. Without the hidden field, no warning could be passed."""
+        fieldsets = super().get_fieldsets(request, obj)
+        shown = flatten_fieldsets(fieldsets)
+        missing = [name for name in ("evote_warned", *(["vote"] if obj else [])) if name not in shown]
+        return [*fieldsets, (None, {"fields": missing})] if missing else fieldsets
+
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> list[str]:
         """Add the name of an existing vote, and where it stands."""
         return [*super().get_readonly_fields(request, obj), *([self.opts.pk.name, "vote"] if obj else [])]
@@ -137,9 +149,10 @@ class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
         """Return the address of the organiser's page."""
         return f"{self.votes._votes.settings.url}/{ORGANISER}/{obj.pk}/"  # noqa: SLF001 - of this package
 
-    def save_model(self, request: HttpRequest, obj: Any, form: _VoteForm, change: bool) -> None:
-        """Save the model first, since only that is undone if the other fails."""
-        super().save_model(request, obj, form, change)
+    def save_related(self, request: HttpRequest, form: _VoteForm, formsets: Any, change: bool) -> None:
+        """Save the vote after all your rows, since only those are undone if the other fails."""
+        super().save_related(request, form, formsets, change)
+        obj = form.instance
         if change:
             self.votes[obj.pk].change(**form.arguments)
             if self.votes[obj.pk].mailings()["invitation"].asked:
@@ -152,17 +165,29 @@ class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
 
     def changeform_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:
         """Answer a save that fails after its review, such as the second of a double click."""
+        return self._answer(super().changeform_view, request, *arguments, **options)
+
+    def delete_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:
+        """Likewise a deletion that fails."""
+        return self._answer(super().delete_view, request, *arguments, **options)
+
+    def _answer(
+        self, view: Callable[..., HttpResponse], request: HttpRequest, *arguments: Any, **options: Any
+    ) -> HttpResponse:
         try:
-            response: HttpResponse = super().changeform_view(request, *arguments, **options)
+            return view(request, *arguments, **options)
         except (DatabaseError, *REFUSALS) as error:
             log.warning("A vote could not be saved in the admin: %s", type(error).__name__)
-            cause = Phrase(
+            twice = Phrase(
                 "This could not be saved, perhaps because it was sent twice. Look at the vote again."
             )
-            self.message_user(request, _say(getattr(error, "phrase", cause)), messages.ERROR)
-            page = f"{self.admin_site.name}:{self.opts.app_label}_{self.opts.model_name}_changelist"
-            return HttpResponseRedirect(reverse(page))
-        return response
+            cause = getattr(error, "phrase", twice)
+        except ELECTION_FAILURES as error:  # its text may name servers and files
+            log_for_operator(f"The admin cannot reach the votes: {error}")
+            cause = SERVER_PROBLEM
+        self.message_user(request, _say(cause), messages.ERROR)
+        page = f"{self.admin_site.name}:{self.opts.app_label}_{self.opts.model_name}_changelist"
+        return HttpResponseRedirect(reverse(page))
 
     def has_change_permission(self, request: HttpRequest, obj: Any = None) -> bool:
         """Allow it until ballots may have been cast."""

@@ -113,8 +113,9 @@ class Elections:
             `fr` or `fr-CA`. For None, an exception, or a language that is not offered, they get the first one.
         key: The site's secret; by default `EVOTE_KEY`. Make it with `openssl rand -hex 32`, and keep it out of the
             votes' backups. **Without it, no vote in a database can go on.** A folder needs it only for a real vote with
-            a server-held key, except on localhost. To replace it, give every process `OLD,NEW`, then `NEW,OLD`,
-            and once the scheduler has logged that the others are no longer needed, `NEW`.
+            a server-held key, except on localhost, and cannot count or restore that vote without it. To replace it,
+            give every process `OLD,NEW`, then `NEW,OLD`, and once the scheduler has logged that the others are no
+            longer needed, `NEW`.
         databases: With a folder, the URLs of the register and the box in PostgreSQL, for new and restored votes; by
             default each vote has two SQLite files. The scheduler passes a new password on to the votes that use them.
         backup_to: With a folder, an existing one on another disk, in which the scheduler keeps encrypted backups.

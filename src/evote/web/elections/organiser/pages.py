@@ -35,6 +35,10 @@ from evote.web.file_response import OpenFileResponse
 
 _PATH: Final = re.compile(rf"/{ORGANISER}/(?:([\w-]+)/(?:([a-z-]+)/(?:([\w.-]+)/)?)?)?")
 _ALL_VOTES: Final = Phrase("All votes")
+SERVER_PROBLEM: Final = Phrase(
+    "The server has a problem. If you have just sent a form, it may or may not have taken effect: look at the "
+    "vote again in a few minutes. If this page stays, tell whoever runs this site."
+)
 _STALE: Final = Phrase("This was done already, or could not be done now. See below where the vote stands.")
 
 
@@ -103,11 +107,7 @@ def _refusal(visit: _Visit, path: str) -> Response:
 
 
 def _unavailable(visit: _Visit) -> Response:
-    text = Phrase(
-        "The server has a problem. If you have just sent a form, it may or may not have taken effect: look at the "
-        "vote again in a few minutes. If this page stays, tell whoever runs this site."
-    )
-    return visit.screen("message", Phrase("Not available at the moment"), {"text": _say(text)}, 503)
+    return visit.screen("message", Phrase("Not available at the moment"), {"text": _say(SERVER_PROBLEM)}, 503)
 
 
 def _overview_page(visit: _Visit, vote: DatabaseVote, refusal: Phrase | None = None) -> Response:
