@@ -80,7 +80,10 @@ def test_nothing_that_is_kept_links_a_voter_to_a_ballot(host: Host) -> None:
         assert not holding(home, PEOPLE) & holding(home, ballots)
         assert all(name.startswith("elections/") for name in holding(home, [*ballots, *keys]))
 
-    assert all(holding(files_under(host.spare), [key]) for key in keys)
+    code = ShareCode(host.folder() / "private/exchange/server-key").read(
+        HostKey.of(None)
+    )  # it is encrypted there
+    assert {key for key in keys if not holding(files_under(host.spare), [key])} == {code}
     host.wait(HOUR)
     host.vote(CLEO)
     host.wait(11 * MINUTE)
