@@ -30,7 +30,7 @@ def login(request: HttpRequest) -> HttpResponse:
 @login_required
 def home(request: HttpRequest) -> HttpResponse:
     rows = [(votes[name], votes[name].state_of(request.user.pk)) for name in votes]
-    return render(request, "home.html", {"rows": rows, "is_staff": request.user.is_staff})
+    return render(request, "home.html", {"rows": rows, "is_staff": str(request.user.pk) == club.SECRETARY})
 
 
 urlpatterns = [

@@ -108,11 +108,11 @@ class VoteAdmin(admin.ModelAdmin):  # type: ignore[type-arg]
     }
     form = _VoteForm
 
-    def draft(self, data: Mapping[str, Any]) -> Draft:
+    def draft(self, data: Mapping[str, Any], /) -> Draft:
         """Return the vote's draft. A refusal that it raises is shown in the form."""
         raise NotImplementedError
 
-    def voters(self, data: Mapping[str, Any]) -> Mapping[Any, str] | Iterable[Mapping[str, object]]:
+    def voters(self, data: Mapping[str, Any], /) -> Mapping[Any, str] | Iterable[Mapping[str, object]]:
         """Return the roll, as a dict or a list. It is read at each save, and at no other time."""
         raise NotImplementedError
 
