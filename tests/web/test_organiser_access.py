@@ -26,6 +26,7 @@ def host(tmp_path: Path) -> StaffedHost:
 
 
 def decided(host: StaffedHost) -> list[dict]:
+    """Return all rows but the two that every pass rewrites. A board whose page was shown makes passes in a thread."""
     return [row for row in dump(host.address) if row["name"] not in ("lock", "note")]
 
 
@@ -42,7 +43,7 @@ def try_as_others(host: StaffedHost) -> set[str]:
     ]
     forms = {path: host.filled(path, **TYPED) for path in host.offered()}
     foreign_token = host.filled("cancel/", "other")["csrfmiddlewaretoken"]
-    before = dump(host.address)
+    before = decided(host)
     for other in others:
         listed = other.get(ROOT)
         assert "Council election" not in listed.text
@@ -50,9 +51,6 @@ def try_as_others(host: StaffedHost) -> set[str]:
         for path, form in {"": {}, **forms}.items():
             for response in (other.get(f"{ROOT}agm/{path}"), other.post(f"{ROOT}agm/{path}", data=form)):
                 assert (response.status_code, "Council" in response.text) == (403, False)
-    assert dump(host.address) == before
-
-    before = decided(host)  # an organiser's page lets the board take its due steps, which writes its lock
     for path, form in forms.items():
         for token in ("", "é", foreign_token):
             response = host.staff.post(f"{ROOT}agm/{path}", data=form | {"csrfmiddlewaretoken": token})
