@@ -9,6 +9,7 @@ from pathlib import Path
 import httpx
 
 from evote.testing.simulated_trustees import SimulatedTrustees
+from support.completeness import recording
 from support.embedded import member_of, page_of
 from support.embedded_database import DatabaseHost
 from support.hosted import GRACE_ENDS, OPENS, TRUSTEES, hosted_draft
@@ -45,8 +46,10 @@ class StaffedHost(DatabaseHost):
         return self.staff.post(f"{ROOT}{name}/{path}", data=self.filled(path, name, **typed))
 
     def decide(self, path: str, name: str = "agm", **typed: str) -> None:
+        button = page_of(self.staff.get(f"{ROOT}{name}/{path}")).select_one("main button")
         response = self.submit(path, name, **typed)
         assert response.status_code == 303, text_of(response)
+        recording.note_button(button.get(recording.SOURCE, ""))
 
 
 def text_of(response: httpx.Response) -> str:
