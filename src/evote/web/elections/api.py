@@ -268,7 +268,7 @@ class Elections:
         prepare: Callable[[Vote], object] | None = None,
         language: str = "",
     ) -> Review:
-        """Return the errors and warnings that `create` would give, each with its field. Nothing is stored or logged.
+        """Return what `create` would refuse, and likely mistakes, each with its field. Nothing is stored or logged.
 
         It takes about as long as `create`, and calls `prepare` too. The texts are in `language`, `en` or `fr`; by
         default in the first of `languages`.

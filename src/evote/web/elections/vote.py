@@ -214,7 +214,7 @@ class Vote(Exchange):
         prepare: Callable[[Vote], object] | None = None,
         language: str = "",
     ) -> Review:
-        """Return the errors and warnings that `change` would give, as `Elections.review` does for `create`."""
+        """Return what `change` would refuse, and likely mistakes, as `Elections.review` does for `create`."""
         raise only_in_database_error("review_change")
 
     def second_round(
